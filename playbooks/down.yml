@@ -9,7 +9,7 @@
   vars:
     rabbitry_verb: down
 
-- name: Let the workers end all tasks
+- name: Let the workers finish all tasks
   ansible.builtin.import_playbook: steps/drain.yml
   when: rabbitry_drain | default(0) | int > 0
 

@@ -22,8 +22,8 @@ def too_new() -> StackError:
     source = source.removeprefix("--force ")
     fetch = " --fetch-missing-python" if command == "pipx" else ""
     return StackError(
-        f"Rabbitry is installed in Python {platform.python_version()} at {sys.prefix}, "
-        f"and its Ansible runs in {newest} at most",
+        f"Rabbitry is installed in Python {platform.python_version()} at {sys.prefix}, but its Ansible "
+        f"supports Python {newest} at most",
         f"{'pipx' if fetch else 'uv tool'} install --force --python {newest}{fetch} {source}",
     )
 

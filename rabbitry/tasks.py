@@ -163,7 +163,7 @@ logs = Command(
     "Print the logs of all services, or of one.",
     Traits(word="service", projects="one or all", may_hint_servers=True),
 )
-watch = Command("diagnosis.watch", "Show what the alerting service sees, and the alerts it has sent.")
+watch = Command("diagnosis.watch", "Show what the watcher sees, and the alerts it has sent.")
 doctor = Command(
     "diagnosis.doctor",
     """Check for known problems, and show how to fix them.

@@ -66,7 +66,7 @@
     - name: Write the description for the other commands
       ansible.builtin.import_tasks: ../tasks/write_description.yml
 
-    # Also if the release is taken back, the next deployment finds the host as the plan has it.
+    # Also if the release is rolled back, the next deployment finds the host as the plan has it.
     - name: Record the new settings with the old release
       when: rabbitry_refit.roles
       block:

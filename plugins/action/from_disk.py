@@ -198,7 +198,7 @@ def result_of(name: str, ended: Mapping[str, Any]) -> Vars:
         result = None
     if not isinstance(result, dict):
         errors = ended["stderr"].strip().splitlines()
-        reason = errors[-1] if errors else f"it ended with status {ended['rc']} and without a result"
+        reason = errors[-1] if errors else f"it exited with status {ended['rc']} and without a result"
         return {
             "failed": True,
             "msg": f"the module {name} failed: {reason}",

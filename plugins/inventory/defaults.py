@@ -83,7 +83,7 @@ def _variables(loader: Any, file: Path) -> Mapping[str, object]:
     """The variables in a YAML file. Raises AnsibleParserError for a file with anything else."""
     variables = loader.load_from_file(str(file), cache="none", trusted_as_template=True) or {}
     if not isinstance(variables, Mapping):
-        raise AnsibleParserError(f"{file} must have names with values")
+        raise AnsibleParserError(f"{file} must be a mapping of names to values")
     return variables
 
 

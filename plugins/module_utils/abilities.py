@@ -39,12 +39,13 @@ class Refusal:
     may_mean_another_stack: bool = False
 
 
-_NO_RELEASE = "`{command}` needs a release, and {apps} has only the servers"
+_NO_RELEASE = "`{command}` needs a release, but {apps} is not deployed"
 _NO_STACK = Refusal(
-    "`{app}` runs on servers that `dev` has found, and `{command}` needs a stack", "./inv init && ./inv up"
+    "`{app}` uses existing servers that `dev` found, but `{command}` needs a stack that Rabbitry has set up",
+    "./inv init && ./inv up",
 )
 REFUSALS: Mapping[Kind, Mapping[Ability, Refusal]] = {
-    "hosts": {"mounted code": Refusal("the workers of hosts run a release", "./inv dev")},
+    "hosts": {"mounted code": Refusal("workers on hosts run a deployed release", "./inv dev")},
     "containers": {
         "releases": Refusal(
             "the stack `{env}` runs in containers, which have no releases: `up` builds an image from the "
@@ -90,7 +91,7 @@ REFUSALS: Mapping[Kind, Mapping[Ability, Refusal]] = {
             may_mean_another_stack=True,
         ),
         "dead letters": Refusal(
-            "`{app}` has only the servers: it declares its own queues, which keep no dead letters"
+            "`{app}` is not deployed: it declares its own queues, which keep no dead letters"
         ),
     },
     "found servers": {"stack": _NO_STACK, "deployed code": _NO_STACK, "one-off commands": _NO_STACK},

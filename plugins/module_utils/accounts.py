@@ -181,5 +181,5 @@ def ownership_hint(path: str, owner: str, user: str, variable: str) -> str:
     if owner == "root" or owner.isdecimal():
         # Root keeps its access, and a number is no account any more.
         give = f"sudo find {shlex.quote(path)} -xdev -user {owner} -exec chown -h {user} {{}} +"
-        return f"{give}   # files of other accounts stay theirs"
+        return f"{give}   # does not change files of other accounts"
     return f"write `{variable}: {owner}` in your group_vars, so that the services run as that account"

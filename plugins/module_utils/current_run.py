@@ -39,7 +39,7 @@ class Busy(Exception):
     """
 
     def __init__(self, run: Run) -> None:
-        super().__init__(f"`{run.get('verb')}` of `{run.get('user')}` on `{run.get('machine')}` is at work")
+        super().__init__(f"`{run.get('user')}` is running `{run.get('verb')}` on `{run.get('machine')}`")
         self.run = run
 
 

@@ -104,7 +104,7 @@ def diagnosis(seen: DatabaseFault, address: Address, variable: str, host: str) -
         "access": ("refuses this host or user", f"allow {user} from {host} in the server's pg_hba.conf"),
         "database": (
             "lacks the database",
-            f"sudo -u postgres createdb --owner {user} {name}   # on its server",
+            f"sudo -u postgres createdb --owner {user} {name}   # on the database server",
         ),
     }.get(seen["why"], ("does not answer as PostgreSQL does", f"correct the port in `{variable}`"))
 
@@ -167,7 +167,7 @@ def _log_in(address: Address, host: str, port: int, mode: str) -> None:
             elif answer != b"N":
                 raise ValueError(answer)
             elif mode == "require":
-                raise RefusedError("tls", "the server offers none")
+                raise RefusedError("tls", "the server does not offer TLS")
         given = {"user": address.user, "database": address.name or address.user}
         given |= {name: address.options[name] for name in ("options",) if name in address.options}
         body = "".join(f"{name}\0{value}\0" for name, value in given.items()).encode()

@@ -120,8 +120,11 @@ class Ledger:
             entries = {(entry["kind"], entry["name"]): entry for entry in document["entries"]}
             schema, order = document["schema"], document["order"]
         except (ValueError, KeyError, TypeError):
-            message = f"`{self.path}` is damaged: it is not a ledger of schema {SCHEMA}"
-            hint = f"sudo mv {self.path} {self.path}.damaged   # `destroy` then leaves what it listed"
+            message = f"`{self.path}` is damaged: it is not an install manifest of schema {SCHEMA}"
+            hint = (
+                f"sudo mv {self.path} {self.path}.damaged   # `destroy` will then not remove what this file "
+                "listed"
+            )
             raise LedgerError(message, hint) from None
         if schema != SCHEMA:
             raise LedgerError(f"`{self.path}` has schema {schema}, this version of Rabbitry knows {SCHEMA}")

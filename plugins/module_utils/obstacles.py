@@ -63,7 +63,7 @@ def of_path(user: str, action: str, path: str, creates: str = "") -> Obstacle:
     """
     found = of_filesystem(action, path)
     if not found and not os.path.exists(path):  # noqa: PTH110 - Path.exists raises in a closed folder
-        found = _found("it leads nowhere" if os.path.islink(path) else "it is missing")  # noqa: PTH114
+        found = _found("it is a broken link" if os.path.islink(path) else "it is missing")  # noqa: PTH114
         found = of_package(os.path.realpath(path)) or found
     found = found or _acl(user, action, path) or _mode(user, action, path, creates)
     return {**found, "message": f"`{user}` cannot {action} `{path}`: {found['message']}"}
@@ -80,10 +80,10 @@ def of_filesystem(action: str, path: str) -> Obstacle | None:
             return _found(f"`{point}` is mounted with `noexec`", command, remark)
         if action == WRITE and filesystem.f_flag & os.ST_RDONLY:
             command = f"sudo mount -o remount,{'bind,' if is_own else ''}rw {where}"
-            remark = remark if is_own else "first see in `dmesg` whether the disk has errors"
+            remark = remark if is_own else "first check in `dmesg` whether the disk has errors"
             return _found(f"`{point}` is mounted read-only", command if MOUNTS.exists() else "", remark)
         if action == WRITE and filesystem.f_files and not filesystem.f_favail:
-            return _found(f"the disk of `{point}` has no free inodes, so it takes no new file")
+            return _found(f"the disk of `{point}` has no free inodes, so no file can be created on it")
         if action == WRITE and filesystem.f_blocks and not filesystem.f_bavail:
             return _found(f"the disk of `{point}` is full")
         return _attribute(path) if action == WRITE else None

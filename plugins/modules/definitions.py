@@ -319,7 +319,9 @@ def notes(module: AnsibleModule, staying: list[str]) -> list[Fault]:
     found = [Fault(f"RabbitMQ has the undeclared {text}, which only {prune} deletes", hint) for text in lists]
     if params["plugins"] and not params["prune"]:
         found += [
-            Fault(f"the plugin `{name}` was enabled by hand, and stays", "add it to `rabbitmq_plugins`")
+            Fault(
+                f"the plugin `{name}` was enabled by hand, and stays enabled", "add it to `rabbitmq_plugins`"
+            )
             for name in added_plugins(params["enabled_plugins"], params["plugins"])
         ]
     return found
@@ -329,7 +331,7 @@ def main() -> None:
     with ansible_module(with_definitions(ARGUMENTS)) as module:
         result = run(module)
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
-            module.warn(f"the {user} is not declared and can log in to RabbitMQ; it was not deleted")
+            module.warn(f"the {user} is not in the inventory, but can log in to RabbitMQ; it was not deleted")
         # Rabbitry's commands print the notes, and plain Ansible the warnings.
         found = notes(module, result.get("unlisted", []))
         result["notes"] = [note.as_dict() for note in found]

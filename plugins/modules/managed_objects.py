@@ -125,7 +125,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             broker = connect(params, login)
         except AmqpError as error:
             who = f"user `{login['username']}` on the virtual host `{login['vhost']}`"
-            hint = "./inv up --check   # tries the login, and says what it lacks"
+            hint = "./inv up --check   # tries the login, and says which permissions it lacks"
             raise HintedError(f"RabbitMQ at {place(params)} refuses {who}: {error}", hint) from error
         with broker:
             managed.declare(broker, own, outcome, check, bound)

@@ -193,7 +193,10 @@ def update_sentinel(group: Group, params: Params, check: bool) -> Result:
             return {"changed": False, "found": {}, "notes": []}
         raise
     running = differences.pop("strangers", "")
-    message = f"Redis or Sentinel still runs at {running}, which is not in `backends`, and votes in failovers"
+    message = (
+        f"Redis or Sentinel still runs at {running}, which is not in `backends`, and may still vote in "
+        "failovers"
+    )
     notes = [{"message": message, "hint": STOP}] if running else []
     return {"changed": bool(differences), "found": differences, "notes": notes}
 

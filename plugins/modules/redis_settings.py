@@ -132,7 +132,7 @@ def main() -> None:
             hint = f"redis-cli -h {module.params['host']} -p {module.params['port']} ping"
             raise HintedError(str(error), hint) from error
         for user in outcome.undeclared:
-            module.warn(f"the {user} is not declared and can log in to Redis; it was not deleted")
+            module.warn(f"the {user} is not in the inventory, but can log in to Redis; it was not deleted")
         reasons = ", ".join(change.name for change in outcome.changes)
         restart = restarts.remark(module.params["service"], f"only that corrects {reasons}")
         module.exit_json(

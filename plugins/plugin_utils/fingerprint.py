@@ -79,7 +79,7 @@ def differences(old: str, new: str, when: str = " since the last run") -> list[s
         return []
     changed = set(map(_kind, changed_parts(old, new)))
     return [f"{text} changed{when}" for name, text in PARTS.items() if name in changed] or [
-        "the last run was of another kind"
+        "the last run was a different kind of run"
     ]
 
 

@@ -53,7 +53,7 @@ def judge_project(output: str, wanted: str, host: str, inventory: str) -> list[F
     if found == wanted or not (env := environment_in(output)):
         return []
     theirs, ours = (f"the project `{name}`" if name else "a team's folder" for name in (found, wanted))
-    message = f"host {host} has the stack `{env}` of {theirs}, and this inventory is of {ours}"
+    message = f"host {host} has the stack `{env}` of {theirs}, but this inventory belongs to {ours}"
     fix = f'name other hosts; or, if that stack is yours, write `stack_project: "{found}"`'
     return [Fault(message, f"{editing(inventory, 'stack_project')}   # {fix}")]
 

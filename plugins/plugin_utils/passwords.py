@@ -150,11 +150,13 @@ def judge(seen: HostFacts, state: Path, env: str, host: str) -> list[Fault]:
     if there:
         if there in {mine, *read_history(state)["sets"]}:
             return []
-        message = f"the stack on host {host} has passwords that another checkout has given it since"
+        message = f"the passwords of the stack on host {host} were changed from another checkout"
         return [Fault(message, f"./inv secrets --fetch   # or, {replace}")]
     if not (mine and is_new(state) and (seen["env"] == env or seen["unrecorded"])):
         return []
-    message = f"the stack on host {host} has passwords that only the checkout knows which set it up"
+    message = (
+        f"the stack on host {host} was set up from another checkout, and this one does not have its passwords"
+    )
     return [Fault(message, f"scp -rp OTHER:rabbitry/.state/{env} .state/   # or, {replace}")]
 
 
@@ -173,6 +175,9 @@ def judge_contained(values: str, state: Path, project: str) -> list[Fault]:
         """It is another user's."""
     except OSError:
         return []  # nobody knows them any more
-    message = f"the containers of `{project}` have passwords that only `{owner}` knows"
+    message = (
+        f"the containers of `{project}` were set up from another checkout, and their passwords are in "
+        f"`{owner}`"
+    )
     replace = "to replace them: ./inv up --on compose --new-passwords"
     return [Fault(message, f"cp -rp {shlex.quote(str(owner))} .state/   # or, {replace}")]

@@ -27,7 +27,7 @@ def size(value: Any, *, binary: bool = False) -> int:
     """
     found = SIZE.fullmatch(str(value).strip())
     if not found:
-        raise ValueError(f"`{value}` is no size")
+        raise ValueError(f"`{value}` is not a size")
     unit = (found.group(2) or "").lower()
     return int(float(found.group(1)) * UNITS[f"{unit[0]}i" if binary and unit else unit])
 

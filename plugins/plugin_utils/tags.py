@@ -155,7 +155,9 @@ class Selection:
         """Return warnings about what a run without tags still has to do."""
         left = _tags(work["left"])
         found = [f"changes of `{left}` are not applied"] if left else []
-        found += ["Redis, unless it restarts, keeps its former login too"] if work["keeps_former"] else []
+        found += (
+            ["Redis, unless it restarts, also accepts its old credentials"] if work["keeps_former"] else []
+        )
         return [f"host {self.host}: {text} until a run without tags" for text in found]
 
     def _changed(self, work: Work) -> list[str]:

@@ -145,7 +145,7 @@ def members(listing: Mapping[str, Any], group: str) -> set[str]:
 def without_hosts(environment: Environment) -> StackError:
     """The error for an inventory in which a playbook has found no host."""
     return StackError(
-        f"`{environment.inventory}` has no host in the groups of a stack: {', '.join(GROUPS)}",
+        f"`{environment.inventory}` has no host in any of these groups: {', '.join(GROUPS)}",
         f"{program('ansible-inventory')} -i {shlex.quote(str(environment.inventory))} --graph",
     )
 

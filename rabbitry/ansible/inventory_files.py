@@ -60,9 +60,10 @@ def require_secrets(environment: Environment) -> None:
     remark = secrets_remark(environment).removesuffix(".yml.")
     if not path.exists() and remark in user_files.text_of(inventory):
         raise StackError(
-            f"`{from_here(inventory)}` needs the secrets in `{from_here(path)}`, and this clone lacks it",
-            "./inv help tls.md   # whoever has it encrypts and commits it; "
-            f"without secrets, delete the comment about them in {from_here(inventory)}",
+            f"`{from_here(inventory)}` needs the secrets in `{from_here(path)}`, but this clone does not "
+            "have that file",
+            "./inv help tls.md   # ask whoever has it to encrypt and commit it; if you need no secrets, "
+            f"delete the comment about them in {from_here(inventory)}",
         )
 
 
@@ -115,7 +116,7 @@ def faults_in_text(path: Path, text: str) -> list[Fault]:
         kind = "a list" if isinstance(root, yaml.SequenceNode) else "a text"
         return [
             _misplaced(path, text)
-            or _fault(path, 1, 1, f"the file must have names with values, and begins with {kind}")
+            or _fault(path, 1, 1, f"the file must be a mapping of names to values, but begins with {kind}")
         ]
     return list(_likely_mistakes(path, root)) if root is not None else []
 
@@ -155,7 +156,7 @@ def _syntax_fault(path: Path, text: str, error: yaml.MarkedYAMLError) -> Fault:
     line, column = (mark.line + 1, mark.column + 1) if mark else (1, 1)
     message = ", ".join(filter(None, (error.context, error.problem)))
     if "cannot start any token" in message:
-        message = f"a text that begins with `{text.splitlines()[line - 1][column - 1]}` must be in quotes"
+        message = f"a value that begins with `{text.splitlines()[line - 1][column - 1]}` must be in quotes"
     return _fault(path, line, column, message)
 
 
@@ -171,7 +172,7 @@ def _likely_mistakes(path: Path, node: yaml.Node, ours: bool = False) -> Iterato
                 yield from _likely_mistakes(path, key, ours or name != key.value)
                 yield from _likely_mistakes(path, value, ours or name.startswith("stack_"))
             else:
-                yield _fault(path, line, column, "a text that begins with `{{` must be in quotes")
+                yield _fault(path, line, column, "a value that begins with `{{` must be in quotes")
     elif isinstance(node, yaml.SequenceNode):
         for each in node.value:
             yield from _likely_mistakes(path, each, ours)

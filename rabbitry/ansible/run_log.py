@@ -53,7 +53,7 @@ def new(environment: Environment, name: str) -> Iterator[tuple[Path, int]]:
         wait_while(lambda: not _acquired(lock) and _is_ending(lock), ENDING)
         if not _acquired(lock):
             raise Taken(
-                f"{_holder(lock) or 'another run'} is at work in the environment `{environment.name}`",
+                f"{_holder(lock) or 'another run'} is in progress in the environment `{environment.name}`",
                 f"tail -F {shlex.quote(str(environment.log))}/*",
             )
         own = (change.command for change in at_work.changes(environment) if change.pid == os.getpid())

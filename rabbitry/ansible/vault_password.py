@@ -37,7 +37,7 @@ def _fault() -> Fault:
     if not (path := os.environ.get(VARIABLE)):
         reason = f"{VARIABLE} is not set"
     elif Path(path).expanduser().is_file():
-        reason = f"`{path}` of {VARIABLE} does not give its password"
+        reason = f"`{path}` of {VARIABLE} does not contain the vault's password"
     else:
         reason = f"`{path}` of {VARIABLE} is not a file"
     return Fault(

@@ -42,7 +42,7 @@ def first_excess(text: str, loader: Any) -> tuple[int, int, str] | None:
                 value = anchors.get(event.anchor, _Value(None))
                 repeated += value.size
                 if any(value.anchor == event.anchor for value in unclosed):
-                    why = f"the alias `*{event.anchor}` stands within its own value"
+                    why = f"the alias `*{event.anchor}` refers to itself"
             if value:
                 anchors[value.anchor] = value
                 unclosed[-1].size += value.size

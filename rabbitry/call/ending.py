@@ -68,7 +68,7 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
             with progress_line() as tell:
                 outcome, fault = wait(application, sent, wish, tell)
         except KeyboardInterrupt:
-            report.note(f"the task goes on: ./inv tasks {sent.id}")
+            report.note(f"the task keeps running: ./inv tasks {sent.id}")
             raise
     if wish.as_json:
         # `report.document` would complete commands in the value.
@@ -86,7 +86,7 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
     if outcome.is_cut:
         report.note("the value is longer than 1 MiB, and this is the beginning of its JSON")
     if outcome.state == "IGNORED":
-        report.note(f"`{sent.task}` has ended without a value: it raised `Ignore`")
+        report.note(f"`{sent.task}` has finished without a value: it raised `Ignore`")
     elif outcome.state not in ("SUCCESS", "PENDING"):
         what = "failed" if outcome.state == "FAILURE" else f"was {outcome.state.lower()}"
         where, why = outcome.worker and f" on {outcome.worker}", outcome.error and f": {outcome.error}"
@@ -137,7 +137,7 @@ def wait(
         if not application.learns_end:
             why = "the application keeps no result of it, and its worker is not that of `dev`"
             return last, Fault(
-                f"`{sent.task}` was sent as {sent.id}, and its end is unknown: {why}", "./inv dev"
+                f"`{sent.task}` was sent as {sent.id}, and its outcome is unknown: {why}", "./inv dev"
             )
         if now >= look:
             application.dev.wait()
@@ -155,7 +155,7 @@ def wait(
                 message, f"{edit}   # correct the task's route, or add `{sent.queue}` to a worker's `-Q`"
             )
         if now >= deadline and (wish.timeout or not application.is_in_development):
-            message = f"`{sent.task}` has not ended within {now - began:.0f} s; it is not revoked"
+            message = f"`{sent.task}` has not finished within {now - began:.0f} s; it is not revoked"
             return last, Fault(message, f"./inv tasks {sent.id}")
         if now > began + 1:
             tell(f"Waiting for {sent.task} in queue {sent.queue}")

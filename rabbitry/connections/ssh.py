@@ -66,7 +66,7 @@ class Ssh(Connection):
     def _privileged(self, argv: Sequence[str]) -> Command:
         way = self._way()
         if way.is_by_ansible:
-            message = f"host {self.host.name} cannot be entered by an ssh key and sudo alone"
+            message = f"host {self.host.name} cannot be reached with only an ssh key and sudo"
             raise StackError(
                 message, shlex.join([*(way.login.ssh or ["ssh", self.host.name]), "sudo", "true"])
             )

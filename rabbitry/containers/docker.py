@@ -149,7 +149,7 @@ def _reason(details: Mapping[str, Any], health: Mapping[str, Any]) -> str:
         messages = [check["Output"].strip() for check in health.get("Log") or [] if check["ExitCode"]]
         return messages[-1].splitlines()[-1] if messages and messages[-1] else "its health check fails"
     if not details["Running"] and details["ExitCode"]:
-        return str(details["Error"] or f"it ended with status {details['ExitCode']}")
+        return str(details["Error"] or f"it exited with status {details['ExitCode']}")
     return ""
 
 
@@ -232,7 +232,7 @@ def wait_until_healthy(environment: Environment, service: str) -> None:
     wait_while(is_starting, math.inf, POLL)
     now = state(container)
     if now["state"] != "running":
-        problem = "keeps ending" if now["restarts"] else f"is {now['state']}"
+        problem = "keeps crashing" if now["restarts"] else f"is {now['state']}"
         message = f"the container of `{service}` {problem}" + (now["reason"] and f": {now['reason']}")
         raise StackError(message, f"./inv logs {service}", _since_start(container)[-SHOWN:])
 
@@ -246,7 +246,7 @@ def run(environment: Environment, service: str, argv: Sequence[str]) -> str:
     output, errors = ((part or b"").decode(errors="replace") for part in answer.output)
     if code := answer.exit_code:
         raise StackError(
-            f"`{argv[0]}` ended with status {code} in the container of {service}",
+            f"`{argv[0]}` exited with status {code} in the container of {service}",
             f"./inv logs {service}",
             (errors or output).splitlines()[-15:],
         )

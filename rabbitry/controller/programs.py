@@ -50,7 +50,7 @@ def typed_command() -> str:
 
 def describe_exit(code: int) -> str:
     """An exit code in words, for messages."""
-    return f"ended with status {code}" if code >= 0 else f"was killed by signal {-code}"
+    return f"exited with status {code}" if code >= 0 else f"was killed by signal {-code}"
 
 
 # Variables for the user's language and Python, which may disturb other programs.
@@ -296,7 +296,7 @@ def _answer(process: subprocess.Popen[bytes], line: str, seconds: float) -> str:
     _send(process, f"{line}\n")
     is_ready = select.select([process.stdout], [], [], seconds)[0]
     if not (answer := process.stdout.readline() if is_ready else b""):
-        raise StackError(f"a program has ended or gave no answer within {seconds:g} s", "./inv doctor")
+        raise StackError(f"a program exited or gave no answer within {seconds:g} s", "./inv doctor")
     return answer.decode()
 
 

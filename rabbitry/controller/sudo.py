@@ -123,9 +123,9 @@ def _check_can_ask() -> None:
         raise _refusal(answer)
     if not report.has_keyboard():
         raise StackError(
-            f"sudo on this machine wants the password of `{getpass.getuser()}`, "
-            "and there is no terminal to ask on",
-            f"{programs.typed_command()}   # at a terminal; over ssh, `ssh -t` makes one",
+            f"sudo on this machine needs the password of `{getpass.getuser()}`, and there is no terminal to "
+            "ask on",
+            f"{programs.typed_command()}   # at a terminal; over ssh, use `ssh -t`",
         )
 
 

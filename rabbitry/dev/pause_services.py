@@ -76,7 +76,7 @@ def services_rest(connection: Connection, log: Log) -> Iterator[int]:
     with ExitStack() as opened:
         with dev_lock.held(environment, app) as lock:
             connection.enter()
-            log.say(f"the stack's {listed(services)} finish their tasks, and rest until `dev` ends")
+            log.say(f"the stack's {listed(services)} finish their tasks, and stay stopped until `dev` exits")
             connection.call(Call("dev.hold", "hold", {"rest": rest}))
             record = opened.enter_context(mark.open(encoding="utf-8"))
             yield lock

@@ -73,7 +73,7 @@ class Session:
         try:
             watched = file_watcher.watch(self._workplaces.top)
             next(watched)
-            self._log.say("each save restarts the processes; Ctrl-C ends")
+            self._log.say("each save restarts the processes; Ctrl-C stops them")
             if self._terminal:
                 self._log.say("`--debug` turns the time limits of tasks off")
             self._start()

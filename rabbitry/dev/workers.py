@@ -76,7 +76,8 @@ def misfit(told: Sequence[Facts]) -> StackError | None:
     """Why the workers' Celery cannot work with their RabbitMQ; None if it can."""
     for facts in (facts for facts in told if deprecated_features.TRANSIENT_QUEUES in facts.queue_error):
         return StackError(
-            f"RabbitMQ refuses the queues by which Celery {facts.celery} controls workers, so no task runs",
+            f"RabbitMQ refuses to create the remote control queues that Celery {facts.celery} needs, so no "
+            "task runs",
             f"{deprecated_features.PERMIT}   # for the stack's own broker: ./inv up --servers-only",
         )
     return None

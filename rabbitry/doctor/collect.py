@@ -123,7 +123,7 @@ def read(path: Path) -> StackEvidence:
     except FileNotFoundError as error:
         raise StackError(f"`{path}` does not exist", hint) from error
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-        raise StackError(f"`{path}` is not a usable file of evidence: {error}", hint) from error
+        raise StackError(f"`{path}` is not a usable file from `doctor --save`: {error}", hint) from error
     return StackEvidence(stack, evidence, (), document)
 
 

@@ -47,5 +47,6 @@ def ended(environment: Environment, today: date, *, has_vendor: bool = False) ->
     for pin in PINS:
         if pin.name in used and pin.has_ended(today):
             yield Fault(
-                f"{pin.what} is {pin.release}, without fixes since {pin.ends}", HINTS.get(pin.name, UPDATE)
+                f"{pin.what} is {pin.release}, which has had no fixes since {pin.ends}",
+                HINTS.get(pin.name, UPDATE),
             )

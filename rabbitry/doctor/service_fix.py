@@ -42,7 +42,10 @@ class ServiceFix:
     def preview(self) -> Iterator[str]:
         """Yield a line for each thing that will be done."""
         for host, sentences in self.differences.items():
-            yield f"{host}: first runs `up` with the present releases, because this is not as declared:"
+            yield (
+                f"{host}: `up` runs first, with the current releases, because the host differs from the "
+                "inventory:"
+            )
             yield from (f"  {sentence}" for sentence in shortened(sentences))
         for step in self.steps:
             yield f"{step.host}: {'restarts' if step.is_restart else 'starts'} {step.service}: {step.reason}"
@@ -87,7 +90,7 @@ def plan(entry: Entry, found: Sequence[Finding], collected: StackEvidence) -> Se
             elif asking:
                 steps.append(Step(host.host, name, True, asking[0].wrong))
             elif state["frozen"]:
-                steps.append(Step(host.host, name, False, "a signal has stopped its process"))
+                steps.append(Step(host.host, name, False, "a signal has suspended its process"))
     return ServiceFix(differences, steps)
 
 

@@ -164,7 +164,7 @@ def _shared_queues(environment: FoundEnvironment, broker: OwnBroker) -> Iterator
             yield Fault(
                 f"`dev` in {other.folder} also takes the tasks of {some_names(queues)} at "
                 f"{without_password(broker.url)}, and a worker drops the tasks that it does not know",
-                f"kill {pid}   # ends that `dev`; or give one of the projects another {place}",
+                f"kill {pid}   # stops that `dev`; or give one of the projects another {place}",
             )
 
 

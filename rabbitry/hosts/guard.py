@@ -69,8 +69,11 @@ def _refuse_projects_of_another_folder(environment: Environment) -> None:
         return
     stack, root = f"the stack `{environment.name}` of this machine", other.parents[1]
     if environment.project:
-        raise StackError(f"{stack} was set up from `{root}` meanwhile", "./inv init   # joins it there")
-    message = f"{stack} has the projects {listed(names)}, which only `{root}` knows"
+        raise StackError(
+            f"{stack} was set up from `{root}` in the meantime",
+            "./inv init   # adds this project to that stack",
+        )
+    message = f"{stack} has the projects {listed(names)}, which are managed from `{root}`"
     raise StackError(message, f"cd {shlex.quote(str(machine.folder_for_commands(other)))}")
 
 

@@ -102,11 +102,7 @@ def targets(histories: Mapping[str, ReleaseHistory], to: str) -> tuple[dict[str,
         pair = pair or (history.before if are_alike and not to else None)
         if pair is None:
             is_named = to or history.before
-            reason = (
-                f"has no release `{to or wanted[:SHORT]}`"
-                if is_named
-                else "has no release from before this one"
-            )
+            reason = f"has no release `{to or wanted[:SHORT]}`" if is_named else "has no earlier release"
             faults.append(Fault(f"host {host} {reason}", "./inv rollback --list"))
         elif history.current is None or asdict(history.current.pair) != pair:
             pairs[host] = pair
@@ -213,7 +209,7 @@ def details(use: Deployment) -> list[str]:
 def _row(host: str, use: Deployment, is_current: bool) -> tuple[str, ...]:
     when = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(use.since))
     state = "" if use.kept else "no longer on the host"
-    state = f"taken back: {use.failed}" if use.failed else state
+    state = f"rolled back: {use.failed}" if use.failed else state
     came = version(use.origin) or "-", sender(use.origin) or "-"
     return "*" if is_current else "", host, use.release[:SHORT], use.venv[:SHORT], when, use.by, *came, state
 
@@ -280,7 +276,7 @@ def ignored_changes(before: Mapping[str, ReleaseHistory], after: Mapping[str, Re
         }
         for histories in (before, after)
     )
-    changes = {"only the release before had": old - new, "only this release has": new - old}
+    changes = {"only the previous release had": old - new, "only this release has": new - old}
     return [
         f"files that git ignores, which {which}: {paths(sorted(names))}"
         for which, names in changes.items()

@@ -37,7 +37,8 @@ def keep_majorities(stack: Stack, chosen: Chosen) -> tuple[Chosen, list[Fault]]:
         if away and is_chosen and (len(nodes) - len(away) - 1) * 2 <= len(nodes):
             kept |= set(names)
             message = (
-                f"{title} is not restarted: without {', '.join(away)} it needs its other nodes for a majority"
+                f"{title} is not restarted: while {', '.join(away)} is away, that would leave too few nodes "
+                "for a majority"
             )
             faults.append(Fault(message, "./inv status"))
     rest = [(host, [name for name in services if name not in kept]) for host, services in chosen]

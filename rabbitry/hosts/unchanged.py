@@ -111,7 +111,7 @@ def is_unchanged(
             phase.is_inner = True
             notes = notes_if_as_recorded(environment, part)
             phase.is_inner = notes is None
-            phase.remark = "not as the last run left them" if notes is None else ""
+            phase.remark = "changed since the last run" if notes is None else ""
     report.warnings(dict.fromkeys(notes or ()))
     return notes is not None
 

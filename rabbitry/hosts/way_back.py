@@ -104,7 +104,7 @@ class WayBack:
             self.progress.end()  # so that the reason stands below the line of the failed step
             # The earlier code matters more than its settings.
             for fault in self.without_lost(error.faults)[:1]:
-                message = f"the stack keeps the settings of the later release: {fault.message}"
+                message = f"the stack keeps the settings of the newer release: {fault.message}"
                 report.warnings([Fault(message, fault.hint)])
         return True
 
@@ -126,7 +126,10 @@ class WayBack:
         if not self.lost:
             return []
         lines, lost = releases.where_each_runs(self.environment, self.stack), ", ".join(self.lost)
-        lines.append(f"{lost} may start with either release, and `./inv up` then gives it that of the others")
+        lines.append(
+            f"{lost} may start with either release, and `./inv up` then gives it the release that the other "
+            "hosts run"
+        )
         first = next(iter(self.lost.values()))
         return [replace(first, log=tuple(lines))]
 
@@ -145,7 +148,7 @@ class WayBack:
             return []
         names = dict.fromkeys(name for _, commands in found for name in commands)
         of = ", ".join(dict.fromkeys(digest[:SHORT] for digest, _ in found))
-        message = f"the release commands of {of} have run, and what they did stays"
+        message = f"the release commands of {of} have already run, and are not undone"
         return [
             Fault(message + (f": {listed(names)}" if names else ""), "./inv run -- COMMAND   # to undo it")
         ]

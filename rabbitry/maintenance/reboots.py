@@ -33,7 +33,7 @@ def refusals(connection: Connection) -> Iterator[Fault]:
     if not host.is_local and host.supervisor != "systemd":
         yield Fault(f"host {host.name} has no systemd, by which it could be rebooted", by_hand)
     elif host.is_local or identity(connection) == boot.identity():
-        yield Fault(f"host {host.name} is this machine, whose reboot would end the command", by_hand)
+        yield Fault(f"host {host.name} is this machine, whose reboot would interrupt this command", by_hand)
 
 
 def is_due(connection: Connection, before: str) -> bool:

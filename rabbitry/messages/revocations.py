@@ -33,7 +33,7 @@ def refusals(clients: Clients, ids: Sequence[str]) -> Iterator[Fault]:
         elif (state := results.record(clients, word).get("status")) in results.ENDED and not _is_unfinished(
             clients, word
         ):
-            yield Fault(f"the task `{word}` has ended already: {state}", search)
+            yield Fault(f"the task `{word}` has already finished: {state}", search)
 
 
 def _is_unfinished(clients: Clients, identifier: str) -> bool:

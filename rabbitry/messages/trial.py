@@ -87,7 +87,7 @@ def drop_messages(environment: Environment, stack: Stack, run: str) -> list[Faul
             )
     except StackError as error:
         return [
-            Fault(f"tasks that fail in the next hours are kept with their arguments: {error}", error.hint)
+            Fault(f"tasks that fail in the next hours are saved with their arguments: {error}", error.hint)
         ]
     return []
 

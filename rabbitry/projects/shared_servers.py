@@ -69,13 +69,13 @@ def changing(environment: Environment, progress: Progress) -> Iterator[None]:
             return
         faults = [fault for name in names for fault in refused[name]]
         if not is_switched:
-            message = f"the change of the servers is not done: {listed(names)} cannot log in any more"
+            message = f"the change to the servers is incomplete: {listed(names)} cannot log in any more"
             raise StackError(message, "./inv up   # after the correction below", more=faults)
         extra = {VARIABLE: before[VARIABLE] == "on", "rabbitry_servers_only": True}
         playbooks.run("site", environment, extra=extra, listen=progress.hear)
     message = f"the default logins are {before[VARIABLE]} again, because {listed(names)} could not log in"
     option = "--default-logins" if before[VARIABLE] == "on" else "--no-default-logins"
-    raise StackError(message, f"./inv up --servers-only {option}   # leaves them so", more=faults)
+    raise StackError(message, f"./inv up --servers-only {option}   # keeps this setting", more=faults)
 
 
 def _logins(environment: Environment, stack: Stack) -> dict[str, str]:
@@ -128,6 +128,6 @@ def _try_in_release(environment: Environment, stack: Stack) -> dict[str, str]:
     try:
         done = programs.run(command.argv, stdin=command.stdin, timeout=DEADLINE)
     except programs.TooSlow:
-        return {f"import {app.module}": f"it did not end within {DEADLINE:g} s on host {host.name}"}
+        return {f"import {app.module}": f"it did not finish within {DEADLINE:g} s on host {host.name}"}
     failure = {f"import {app.module}": f"it fails on host {host.name}; `./inv doctor` has the error"}
     return dict(document(done.output).get("refused", failure))

@@ -37,9 +37,9 @@ def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
         missed = roster.behind[host.name]
         verbs = " and ".join(f"`{command}`" for command in missed.verbs)
         since = time.strftime("%H:%M on %d %B", time.localtime(missed.since))
-        message = f"host {host.name} is behind since {since}: it was left out of {verbs}"
+        message = f"host {host.name} has been out of date since {since}: it was skipped by {verbs}"
         if any(worker.host == host.name for app in stack.apps for worker in app.workers):
-            message += ", and whenever it runs, its workers take tasks with what they had before"
+            message += ", and whenever it is up, its workers run tasks with their old code and settings"
         yield Fault(message, f"{HINT}   # when {host.name} is back")
 
 

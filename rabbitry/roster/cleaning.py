@@ -41,7 +41,7 @@ def _remove(
 ) -> None:
     if member.node and stack.brokers and member.node in _nodes(environment, stack):
         raise StackError(
-            f"the broker `{member.node}` on {name} is still in the cluster, and has copies of its queues",
+            f"the broker `{member.node}` on {name} is still in the cluster, and has replicas of its queues",
             f"put {name} back into the group `brokers`, and run ./inv nodes --remove {name}",
         )
     ssh_login.forget(environment)

@@ -26,8 +26,8 @@ def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
     """Yield a warning for each host that has left the inventory and still has the stack installed."""
     for name in of(roster, stack):
         yield Fault(
-            f"host {name} has left the inventory and still has its part of the stack: "
-            "whenever it runs, its workers take tasks with their old release",
+            f"host {name} was removed from the inventory, but the stack is still installed on it: whenever "
+            "it is up, its workers run tasks with their old release",
             f"./inv destroy --host {name}",
         )
 

@@ -96,5 +96,5 @@ def left_out(environment: Environment, *, needs_all: bool) -> list[str]:
         if absence.stops_stack or needs_all or len(out) == len(stack.hosts):
             error = out_of_service.refusal(name, absence)
             raise StackError(error.message, error.hint)
-        report.note(f"{name} is in maintenance, and is left out")
+        report.note(f"{name} is in maintenance, and is skipped")
     return list(out)

@@ -285,7 +285,7 @@ class Clients:
         """GET /api/<path> from RabbitMQ's management API as the monitoring user; returns the parsed JSON."""
         if self.stack.endpoints.management is None:
             raise StackError(
-                "this takes the management API of RabbitMQ, and `stack_broker_api_url` is empty",
+                "this needs the management API of RabbitMQ, but `stack_broker_api_url` is empty",
                 "write `stack_broker_api_url: https://broker.example.org`, and run ./inv up",
             )
         account = self.stack.accounts["monitor"]

@@ -73,9 +73,9 @@ def _known_error(error: BaseException, stack: Stack) -> Broken | None:
         return Broken(f"{RABBITMQ} has {_said(text, 'NOT_FOUND')}", service=RABBITMQ, hint="./inv up")
     if "PRECONDITION_FAILED" in text:
         said = _said(text, "PRECONDITION_FAILED")
-        return Broken(f"{RABBITMQ} has other settings than declared: {said}", service=RABBITMQ)
+        return Broken(f"{RABBITMQ} has settings that differ from the inventory: {said}", service=RABBITMQ)
     if "NO_ROUTE" in text or "pika.UnroutableError" in kinds:
-        return Broken(f"{RABBITMQ} routes a message to no queue", service=RABBITMQ, hint="./inv up")
+        return Broken(f"{RABBITMQ} cannot route a message to any queue", service=RABBITMQ, hint="./inv up")
     if "pika.ConnectionBlockedTimeout" in kinds:
         return Alarm(f"{RABBITMQ} blocks publishers: an alarm is on", service=RABBITMQ, hint="./inv status")
     if "redis.AuthenticationError" in kinds or ("redis.ResponseError" in kinds and "WRONGPASS" in text):
@@ -91,7 +91,7 @@ def _known_error(error: BaseException, stack: Stack) -> Broken | None:
             None if isinstance(getattr(error, "exception", None), OSError) else unreachable(RABBITMQ, broker)
         )
     if kinds & CLOSED_AT_ONCE or "Server unexpectedly closed connection" in text:
-        return Unreachable(f"{RABBITMQ} hangs up at {broker}", address=broker, service=RABBITMQ)
+        return Unreachable(f"{RABBITMQ} closes the connection at {broker}", address=broker, service=RABBITMQ)
     if isinstance(error, DeadlinePassed):
         return Unreachable(str(error), address=broker, service=stack.broker.service)
     if isinstance(error, TimeoutError):

@@ -158,7 +158,7 @@ class ProbeTasks:
             explain(result, self.clients.stack) if isinstance(result, BaseException) else Broken(str(result))
         )
         services = services_of(self.clients.stack, queue)
-        cause = f"a task on queue {queue} ended as {record['status']}: {broken.cause}"
+        cause = f"a task on queue {queue} finished with state {record['status']}: {broken.cause}"
         return Broken(
             cause, service=broken.service or (services[0] if services else ""), hint=broken.own_hint
         )

@@ -106,13 +106,13 @@ def prove(
             if unserved := sorted({queue for _, queue in queues - taken}):
                 phase.remark += f"; no worker takes {some_names(unserved, 2)}"
             if all(app.servers_only for app in stack.apps):
-                phase.remark = "none without workers; the broker takes the login"
+                phase.remark = "none sent, since there are no workers; the broker accepts the login"
             if max(seconds, default=0.0) > SLOW:
                 phase.remark += f"; slow: the last result came after {max(seconds):.0f} s"
             if backlogs:
                 backlogs.sort(key=lambda backlog: (backlog.is_moving, -backlog.ready))
                 reasons = "; ".join(shortened(map(str, backlogs), 2))
-                warnings.append(Fault(f"a test task waits for its turn: {reasons}", "./inv tasks"))
+                warnings.append(Fault(f"a test task is waiting behind other tasks: {reasons}", "./inv tasks"))
     finally:
         report.warnings(warnings)
     return result
@@ -137,7 +137,7 @@ def _judge_own_tasks(
             )
             proofs = tasks.proofs(backlogs)
     except (StackError, Broken) as error:
-        result.doubts.append(f"the outcomes of the tasks were not read: {error}")
+        result.doubts.append(f"task outcomes could not be read: {error}")
         return
     for refuted in (one for one in proofs if one.result == REFUTED):
         raise Broken(refuted.reason, hint=HANGS)
@@ -268,6 +268,6 @@ def collect(
             waiting.append(_send(probe_tasks, found.queue, deadline))
             continue
         if answer != 5:
-            raise Broken(f"a task on queue {found.queue} adds 2 and 3 and gets {answer!r}")
+            raise Broken(f"a task on queue {found.queue} added 2 and 3 and returned {answer!r}")
         proof.seconds.append(time.monotonic() - started)
         deadline.restart()

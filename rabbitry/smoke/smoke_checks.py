@@ -77,7 +77,7 @@ def smoke(
                 name="smoke runs",
                 passed=False,
                 seconds=0.0,
-                cause=f"pytest ended with {code}: {printed[-1] if printed else 'it collected no check'}",
+                cause=f"pytest exited with {code}: {printed[-1] if printed else 'it collected no check'}",
                 details=noise.getvalue(),
             )
         )

@@ -28,7 +28,7 @@ SECONDS = re.compile(r"(?:timeout|time_limit|expires|interval|heartbeat|delay)$"
 EFFECTS = {
     "broker_url": "Tasks go through the stack's broker, and not through the one that your code names",
     "result_backend": "Results go to the stack's Redis, and not to the backend that your code names",
-    "stored results": "Redis stores results {}, though your code names no backend; `settings` ends that",
+    "stored results": "Redis stores results {}, though your code names no backend; `settings` turns that off",
     "task_acks_late": "A task that is interrupted runs again, so it may run twice",
     "broker_transport_options.visibility_timeout": "A task that a worker holds for over {} runs twice",
     "task_time_limit": "A task without a time limit of its own is killed after {}",
@@ -72,7 +72,7 @@ def show_new(environment: Environment, stack: Stack, *, verbose: bool = False) -
 def show(app: App) -> None:
     """Print the table of all Celery settings that the stack changes for an application."""
     if app.servers_only:
-        report.line(f"\n`{shown_name(app)}` has only the servers: the stack changes none of its settings.")
+        report.line(f"\n`{shown_name(app)}` is not deployed, so the stack changes none of its settings.")
     elif not app.changes:
         report.line(f"\nWhat the stack changes for `{shown_name(app)}` is known after the next `./inv up`.")
     else:

@@ -256,7 +256,7 @@ def _of_project(name: str, root: Path, on: str) -> Environment | None:
         if project := project_folder.linked(link):
             return replace(plain(link.env, root), project=project)
         message = f"`{link.folder}` is not the folder of the project `{link.name}`, which it names"
-        raise StackError(message, "./inv init   # makes it a project of its own")
+        raise StackError(message, "./inv init   # makes it a separate project")
     for shared in (plain(other, root) for other in names(root) if name and other != name):
         for project in project_folder.recorded(shared.state):
             if project.name == name and project.inventory and _shares(project, shared, on):
@@ -302,9 +302,7 @@ def _missing(wanted: str, root: Path) -> StackError:
     if project and wanted == DEFAULT:
         return NoStack(f"the project in `{project}` has no stack on this machine", "./inv dev")
     if is_outside and not project:
-        message = (
-            f"`{root}` is neither a project's folder nor a team's yet: it has no `{OWN}` and no `{MARK}`"
-        )
+        message = f"`{root}` is not set up for Rabbitry yet: it has no `{OWN}` and no `{MARK}`"
         return StackError(message, add if wanted != DEFAULT and _is_name(wanted) else "./inv init")
     spellings = difflib.get_close_matches(wanted.lower(), known, 1)
     # As `production` for `prod`.

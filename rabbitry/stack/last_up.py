@@ -30,7 +30,7 @@ def recorded(environment: Environment, check: bool = False) -> Iterator[Callable
         if not begun and not check:
             environment.prepare()
             mark.enter_context(at_work.marked(environment, "up"))
-            _write(environment, [Fault("it has not ended", "./inv up")], ended=False)
+            _write(environment, [Fault("it has not finished", "./inv up")], ended=False)
         begun = True
 
     try:
@@ -74,5 +74,5 @@ def faults(environment: Environment) -> list[Fault]:
     except (OSError, ValueError, KeyError, TypeError):
         return []
     first, *more = recorded
-    result = f"failed at {at}: {first.message}" if ended else f"began at {at} and has not ended"
+    result = f"failed at {at}: {first.message}" if ended else f"started at {at} and has not finished"
     return [Fault(f"the last `up` {result}", first.hint, first.log), *more]

@@ -99,7 +99,7 @@ class AppSection:
                 if (mean := mean_of(minute.counts)) is not None
             ]
             chart = Chart(title, points, (css,), self._hour, self._unlabelled, _on_axis, 0.002)
-            unknown = tag("p", "Not known: the senders do not say when they sent a task.", css="dim")
+            unknown = tag("p", "Not known: the producers do not record when they send a task.", css="dim")
             yield card(title, Html(chart.area()) if points else unknown)
 
     def _tasks(self) -> Html:

@@ -184,9 +184,9 @@ class Overview:
         blind = (finding for finding in self._judged if finding.blind)
         found = {finding.subject or finding.wrong: ": ".join(finding.evidence) for finding in blind}
         if self.stack.has_records_in_files:
-            found["the tasks' outcomes"] = "the project has no Redis that records them"
+            found["task outcomes"] = "the project has no Redis that records them"
         elif not all(app.task_outcomes for app in self.stack.apps):
-            found["the tasks' outcomes"] = "`stack_task_outcomes` is off"
+            found["task outcomes"] = "`stack_task_outcomes` is off"
         for flow in self._flows:
             found |= flow.record["unseen"]
             # A finding already says why a server or beat tells nothing.

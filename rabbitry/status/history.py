@@ -81,7 +81,7 @@ def deployments(overview: Overview, app: str) -> list[Mark]:
         earlier = seen.setdefault((use.release, use.by, use.run), [])
         if not any(other != host and use.since - since < ROLLOUT for since, other in earlier):
             earlier.append((use.since, host))
-            release, result = use.release[:SHORT], f", taken back: {use.failed}" if use.failed else ""
+            release, result = use.release[:SHORT], f", rolled back: {use.failed}" if use.failed else ""
             marks.append(
                 Mark(
                     use.since, release, f"{clock(use.since)} {use.by} of {release}{result}", bool(use.failed)

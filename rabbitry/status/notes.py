@@ -21,7 +21,7 @@ def _servers_only(environment: Environment, stack: Stack, name: str) -> str:
     )
     if dev_state.faults(environment, name):
         workers = "`dev` waits for the next save"
-    servers = "has only the servers"
+    servers = "is not deployed"
     if stack.found:
         ends = {"RabbitMQ": stack.endpoints.amqp, "Redis": stack.endpoints.redis}
         servers = "uses " + " and ".join(f"{kind} at {end}" for kind, end in ends.items() if end and end.port)

@@ -152,11 +152,11 @@ class AppWork:
         unknown.
         """
         if self.overview.stack.has_records_in_files:
-            return "Not checked: the tasks' outcomes, since the project has no Redis that records them."
+            return "Not checked: task outcomes, since the project has no Redis that records them."
         if not self.app.task_outcomes:
-            return "The tasks' outcomes are not recorded: `stack_task_outcomes` is off."
+            return "Task outcomes are not recorded: `stack_task_outcomes` is off."
         if not self.record.data:
-            return "The tasks' outcomes could not be read from Redis."
+            return "Task outcomes could not be read from Redis."
         return f"{hour_in_words(self.hour).capitalize()}."
 
     def task_table(self) -> Table:
@@ -253,5 +253,5 @@ class AppWork:
                 "not sent" if entry.error else OUTCOMES.get(outcome.state, outcome.state) if outcome else "-"
             )
             if outcome and not entry.error and entry.has_not_ended(outcome.time, self.now):
-                ended = "not ended"
+                ended = "not finished"
             yield Row((entry.name, entry.schedule, last, ended, following), self._is_wrong(ENTRY, entry.name))

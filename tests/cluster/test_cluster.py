@@ -127,4 +127,4 @@ class TestThreeBrokers:
         q3.run(f"cp -a {cookie} /root/cookie && printf OTHER > {cookie}")
         said = site.inv("up", "--env", "trio", seconds=QUICK, check=False)
         q3.run(f"cp -a /root/cookie {cookie}")
-        assert said.rc == 1 and "another Erlang cookie than this cluster" in said.text, said
+        assert said.rc == 1 and "an Erlang cookie that differs from this cluster's" in said.text, said

@@ -84,7 +84,7 @@ def site() -> Iterator[ssh.Site]:
 
 
 def test_up_warns_of_a_replaced_variable(site: ssh.Site) -> None:
-    assert "`shop.py` replaces what the stack sets for `shop`: `TOKEN`" in inv(site, "up")
+    assert "`shop.py` overrides variables that the stack sets for `shop`: `TOKEN`" in inv(site, "up")
 
 
 def test_all_hosts_go_back_and_the_command_says_so(site: ssh.Site) -> None:
@@ -101,7 +101,7 @@ def test_a_full_host_is_refused_and_the_next_deployment_leaves_no_trace(site: ss
     for command in ("deploy", "up"):
         assert "host web2 has 0 MiB free" in inv(site, command, code=1)
     site.targets["web2"].run(["rm", FILLER])
-    assert "replaces what the stack sets" in inv(site, "deploy")
+    assert "overrides variables that the stack sets" in inv(site, "deploy")
     assert "changed_by_hand" not in site.inv("doctor", "--env", ENV, seconds=SECONDS, check=False).text
 
 

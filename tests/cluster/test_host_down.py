@@ -76,12 +76,12 @@ def follow_hint(three: Three, verb: str) -> None:
     hint = f"./inv {verb} --env {ENV} --without {DOWN}"
     assert refusal.rc == 1 and NAMED in refusal.err and f"hint: {hint}\n" in refusal.err, refusal
     done = three.site.run(hint, seconds=CHANGE)
-    assert f"host {DOWN} is behind" in done.err, done
+    assert f"host {DOWN} has been out of date" in done.err, done
 
 
 def is_behind_for_another_controller(three: Three) -> bool:
     three.site.run(["rm", "-f", f".state/{ENV}/roster.json"])
-    return f"host {DOWN} is behind" in three.inv("status", check=False).err
+    return f"host {DOWN} has been out of date" in three.inv("status", check=False).err
 
 
 def test_the_commands_work_and_the_host_catches_up(

@@ -94,7 +94,7 @@ def test_a_host_that_has_left_the_inventory_is_named_and_cleaned(three: Three) -
     site.write(path, before)
     hint = f"./inv destroy --env {ENV} --host extra"
     said = three.inv("up", seconds=900)
-    assert "host extra has left the inventory" in said.err and f"hint: {hint}\n" in said.err, said
+    assert "host extra was removed from the inventory" in said.err and f"hint: {hint}\n" in said.err, said
     worker = HostService(extra, "stack-worker-default")
     assert site.run(hint, check=False, seconds=900).rc == 1 and worker.pid()
     site.run(f"{hint} --yes", seconds=900)

@@ -151,7 +151,7 @@ class TestQueueTypes:
     def test_the_update_reports_the_classic_queues_and_leaves_them(self, three: Three) -> None:
         for _ in range(2):
             said = three.inv("up", seconds=UP).text
-            assert "classic queues without copies" in said and "`stack_queue_type: quorum`" in said, said
+            assert "unreplicated classic queues" in said and "`stack_queue_type: quorum`" in said, said
         assert are_all(three, "classic")
         found = findings(three, "doctor")
         assert list(found) == ["rabbitmq/classic_queues"], found
@@ -166,7 +166,7 @@ class TestQueueTypes:
         wait_until(lambda: queues(three, "messages")["tasks.dead"] == "1", 120, "a dead letter", every=2)
         decide(three, "stack_queue_type: quorum\n")
         with sending(three, NAMES[0], "converted", ("plain", "routed", "countdown")) as sender:
-            assert "without copies" not in three.inv("up", seconds=UP).text
+            assert "unreplicated" not in three.inv("up", seconds=UP).text
             sender.wait_for_more("returned")
         assert are_all(three, "quorum")
         lengths = queues(three, "messages")

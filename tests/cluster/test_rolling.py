@@ -143,7 +143,7 @@ class TestHostByHost:
         with stream(Three(rolls.site), NAMES[0], PACE, rolls.found):
             said = rolls.inv("up", check=False)
         assert said.rc == 1 and f"service `{WORKER}` on w2 " in said.err, said
-        assert "nothing was restarted on w3, whose turn was to come" in said.err, said
+        assert "nothing was restarted on w3 yet" in said.err, said
         assert "./inv up" in said.err and "journalctl -u" in said.err, said
         after = {name: one for name, one in rolls.starts().items() if name != "w2"}
         assert after["w1"][0] > before["w1"][1] and after["w3"] == before["w3"], (before, after)

@@ -148,7 +148,7 @@ class TestUpgrade:
         u2.run(["systemctl", "daemon-reload"])
         said = inv(site, "up", "--upgrade", check=False)
         assert said.rc == 1 and "rabbitmq-server` on u2 " in said.err, said
-        assert "nothing was restarted on u3, whose turn was to come" in said.err, said
+        assert "nothing was restarted on u3 yet" in said.err, said
         assert brokers(site, "+newer2") == {"u1": True, "u2": True, "u3": False}
 
     def test_the_next_run_goes_on_from_there(self, site: ssh.Site) -> None:

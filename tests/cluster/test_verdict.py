@@ -117,7 +117,7 @@ def shop():
 
 def test_a_release_whose_tasks_hang_is_taken_back(shop):
     said = shop.is_taken_back(SECONDS=100_000)
-    assert "`shop.order` did not end within" in said and "did not finish; " in said
+    assert "`shop.order` did not finish within" in said and "did not finish; " in said
 
 
 def test_a_release_that_fails_on_the_last_host_only_is_taken_back(shop):
@@ -138,7 +138,7 @@ def test_a_slower_release_stays_with_a_warning_and_a_rollback_fits_the_stack_wit
     )
     shop.site.run(["rm", f"{SOURCE}/shop.py"])
     said = shop.inv("rollback")
-    assert said.rc == 0 and "what they did stays: `python -m this`" in said.text
+    assert said.rc == 0 and "are not undone: `python -m this`" in said.text
     assert (shop.releases(), shop.settings()) == (releases, settings)
     shop.decide()
 

@@ -108,7 +108,7 @@ def test_one_broker_with_data_becomes_three_by_the_way_that_up_names(cluster: Co
     cluster.exec(NODES[0], "rabbitmqctl", "-q", "add_vhost", KEY)
     decide(cluster, 3)
     refused = cluster.inv("up", check=False)
-    assert refused.rc == 1 and "this stack has one broker, which has its data" in refused.err
+    assert refused.rc == 1 and "this stack already keeps its data in one broker" in refused.err
     for command in refused.err.partition("hint: ")[2].splitlines()[0].split(" && "):
         asks = ["--yes"] if re.search("destroy|restore", command) else []
         run([sys.executable, str(ROOT / "tasks.py"), *shlex.split(command)[1:], *asks], seconds=UP)

@@ -90,7 +90,7 @@ def test_another_folder_is_told_who_has_the_passwords(installed: Called, tmp_pat
     other = replace(installed, inventory=tmp_path / "inventory" / installed.inventory.name)
     before = ids(installed)
     refused = other.inv("up", "--on", "compose", check=False)
-    assert refused.rc == 1 and f"that only `{installed.environment.state}` knows" in refused.err
+    assert refused.rc == 1 and f"their passwords are in `{installed.environment.state}`" in refused.err
     for verb in (["down"], ["destroy", "--yes"]):
         assert "knows" in other.inv(*verb, "--on", "compose", check=False).err
     assert ids(installed) == before

@@ -76,7 +76,7 @@ class TestDjango(Django, Deployed):
         example.host.write(f"{ORDERS}/migrations/0003_broken.py", BROKEN)
         failed = example.inv("up", seconds=UP, check=False)
         assert failed.rc == 1
-        assert "the release command `python -m django migrate …` ended with status 1" in failed.err
+        assert "the release command `python -m django migrate …` exited with status 1" in failed.err
         # What it said is shown, and the secrets in it are not.
         assert "ValueError: the key is ***" in failed.err
         assert example.inv("secrets", "secret_key").out.strip() not in failed.err
@@ -95,6 +95,6 @@ class TestDjango(Django, Deployed):
         )
         assert "hint: move the value of `CELERYBEAT_SCHEDULE` to `CELERY_BEAT_SCHEDULE`" in said
         found = example.inv("doctor", "celery/ignored_settings", check=False)
-        assert "`CELERY_BEAT_SCHEDULE` is given too and wins" in found.out
+        assert "`CELERY_BEAT_SCHEDULE` is also set, and takes precedence" in found.out
         example.host.write(f"{APP}/shop/settings.py", settings)
         assert "warning" not in example.inv("up", seconds=UP).err

@@ -54,13 +54,13 @@ BAD = {
         "@worker_init.connect\ndef block(**_):\n    threading.Event().wait(1000)\n",
         rf"is not ready after {DEADLINE} s",
     ),
-    "registers other tasks": (
+    "has registered different tasks": (
         "@worker_init.connect\ndef other(sender, **_):\n    sender.app.tasks.pop('sample.tasks.slow')\n",
-        "registers other tasks than its release declares: `sample.tasks.slow` is missing",
+        "has registered different tasks from those in its release: `sample.tasks.slow` is missing",
     ),
     "runs nothing": (
         "@worker_process_init.connect\ndef block(**_):\n    threading.Event().wait(1000)\n",
-        rf"has begun no task within {DEADLINE} s: \d+ wait",
+        rf"has started no task within {DEADLINE} s: \d+ wait",
     ),
 }
 IMPORTS = "import threading\nfrom celery.signals import worker_init, worker_process_init\n"
@@ -136,7 +136,7 @@ def live() -> Iterator[Live]:
 
 
 def test_a_new_version_is_put_in_use_and_a_long_task_ends_in_peace(live: Live) -> None:
-    assert "has no release from before this one" in live.inv("rollback", check=False).text
+    assert "has no earlier release" in live.inv("rollback", check=False).text
     others, before = live.pids(*OTHERS), live.pids(*OURS)
     live.edit(2)
     slow = application.send(live.host, "sample.tasks.slow", LONG)
@@ -224,7 +224,7 @@ def test_rolling_back_leads_to_the_version_before_and_up_leaves_it_at_that(live:
     # Further back is the version that `up` brought, which knows no task of that name.
     live.inv("rollback")
     assert "version" not in live.host.read(f"{HOME}/current/sample/tasks.py")
-    assert "has no release from before this one" in live.inv("rollback", check=False).text
+    assert "has no earlier release" in live.inv("rollback", check=False).text
     live.inv("rollback", "--to", fifth[:6])
     assert live.release() == fifth and live.version() == 5
     shown = live.inv("deploy", "--list").out

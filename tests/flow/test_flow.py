@@ -224,7 +224,7 @@ class Busy(Life):
         flow.send("slow", 0.5, queue="default", count=3000)
         flow.host.write(TASKS, flow.host.read(TASKS) + LONG_TASK)
         flow.host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps(BUSY))
-        assert "a test task waits for its turn" in flow.checkout.inv("up", seconds=UP).err
+        assert "a test task is waiting behind other tasks" in flow.checkout.inv("up", seconds=UP).err
         flow.send("hold", queue="math", count=100)
         flow.while_busy("up")
 
@@ -243,7 +243,7 @@ class Busy(Life):
 
     @pytest.mark.long
     def test_a_frozen_worker_fails_in_a_busy_stack(self, flow: Flow) -> None:
-        assert "checks left out: the workers of queue" in flow.checkout.inv("smoke", seconds=UP).out
+        assert "checks skipped: the workers of queue" in flow.checkout.inv("smoke", seconds=UP).out
         worker = flow.service("stack-worker-long")
         worker.signal("STOP")
         try:

@@ -86,7 +86,7 @@ class Site:
         self.break_beat()
         self.shell(f"chown root:root {REDIS}", f"chown -R root:root {REDIS}/*")
         assert self.redis("BGSAVE") == "Background saving started"
-        wait_until(lambda: "MISCONF" in self.redis("SET", "a", "1"), 20, "Redis takes no writes")
+        wait_until(lambda: "MISCONF" in self.redis("SET", "a", "1"), 20, "Redis refuses writes")
         self.break_broker()
         self.shell(
             "chmod -R 777 /opt/rabbitry/lib /opt/rabbitry/releases /etc/rabbitry", f"chmod 777 {FLOWER}"
@@ -229,10 +229,7 @@ class TestDebian13(Repairs):
         done = site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
         assert "Redis at 127.0.0.1:6379: cannot save -> saved" in done
         site.assert_mended()
-        assert (
-            "localhost: nothing put right"
-            in site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
-        )
+        assert "localhost: nothing fixed" in site.checkout.inv("fix", "permissions", "--yes", seconds=UP).text
         site.checkout.inv("up", seconds=QUICK)
         assert site.checkout.changed() == 0
 

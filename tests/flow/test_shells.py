@@ -240,7 +240,7 @@ class Linux:
         assert "`/home/other/.bashrc` belongs to the user id 0 and not to `other`" in said
         shells.host.run("chown other: /home/other/.bashrc && rm /home/zed/.zprofile")
         said = " ".join(shells.play(shell_path_users=["dev", "zed", "rabbitmq"]).text.split())
-        assert "`rabbitmq` is left out: the startup files of its shell `/usr/sbin/nologin`" in said
+        assert "`rabbitmq` was skipped: the startup files of its shell `/usr/sbin/nologin`" in said
         assert nobody_changed(before, shells.homes(), "other")
 
     def test_absent_gives_everything_back(self, shells: Shells, before: dict[str, list[Any]]) -> None:

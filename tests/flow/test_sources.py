@@ -178,7 +178,7 @@ def test_a_lock_of_an_unknown_kind_is_refused(checkout: Checkout) -> None:
     origin = Origin(checkout, "project")
     origin.write("Pipfile.lock", "{}")
     origin.decide(origin.path)
-    origin.refused("its `Pipfile.lock` is not a supported lock", "hint: pipenv requirements")
+    origin.refused("its `Pipfile.lock` is not a supported lock file", "hint: pipenv requirements")
 
 
 def test_what_is_on_the_host_already_with_its_own_environment(checkout: Checkout) -> None:

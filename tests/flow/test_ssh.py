@@ -84,7 +84,7 @@ class TestOneHostBySudoWithAPassword:
             "host wrongkey accepts none of your ssh keys for `ops`": "ssh-copy-id ",
             "`guest` may not use sudo on host noroot": "usermod -aG sudo guest",
             "sudo on wrongword does not accept the password in `ansible_become_password`": "sudo -v",
-            "sudo on noword wants the password of `deploy`, and there is no": "ansible-vault create ",
+            "sudo on noword needs the password of `deploy`, and there is no": "ansible-vault create ",
             "host nowhere cannot be reached": "getent hosts nowhere.invalid",
             "host closed cannot be reached": "ssh -p 2222 web1 true",
         }
@@ -239,7 +239,9 @@ class TestOneHostBySudoWithAPassword:
     def test_a_broker_that_is_down_is_named_with_its_host(self, site: ssh.Site) -> None:
         site.targets["web1"].run(["systemctl", "stop", "rabbitmq-server"], seconds=90)
         said = site.inv("smoke", "--env", "vps", check=False)
-        assert said.rc == 1 and "rabbitmq-server hangs up at 127.0.0.1:5672 on web1" in said.out, said
+        assert (
+            said.rc == 1 and "rabbitmq-server closes the connection at 127.0.0.1:5672 on web1" in said.out
+        ), said
         told = site.typed("doctor", "--env", "vps", answers=[ssh.PASSWORD], check=False)
         assert told.rc == 1 and re.search(r"^x rabbitmq/node_down   web1\r?$", told.out, re.M), told
 

@@ -168,7 +168,7 @@ def test_a_running_a_waiting_and_an_ended_task_are_found_and_one_is_revoked(runn
     assert places(running, delayed) == {"delayed": "math"}
     running.inv("tasks", "--revoke", "--terminate", runs)
     wait_until(lambda: places(running, runs) == {"REVOKED": "Redis"}, 20, "it was ended")
-    assert "has ended already" in running.inv("tasks", "--revoke", runs, check=False).err
+    assert "has already finished" in running.inv("tasks", "--revoke", runs, check=False).err
 
 
 def test_the_logs_of_one_task_are_found(running: Checkout) -> None:

@@ -39,6 +39,6 @@ def test_a_temporary_agent_runs_new_code_while_a_long_task_ends(mac: Mac) -> Non
             assert mac.host.read(mark) == "began\n"
         finally:
             mac.run(f"touch {mark}.end")
-        assert "new tasks waited" not in deployment.result().text
+        assert "new tasks had to wait" not in deployment.result().text
     assert mac.host.read(mark) == "began\nended\n"
     assert "temporary" not in mac.run("ls Library/LaunchAgents").out and not mac.pid(TEMPORARY)

@@ -269,7 +269,7 @@ stack_task_outcomes: true
 # Whether failed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days, for `./inv
 # tasks --failed --again`.
 stack_keep_failed_arguments: false
-# Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is taken back, one command
+# Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is rolled back, one command
 # sends them again.
 stack_keep_failed_in_deploy: true
 # How many seconds a stopping worker waits for its tasks; if you set a value other than 0, it is also the time limit of tasks that
@@ -307,7 +307,7 @@ stack_metrics: "{{ groups['monitoring'] | default([]) | length > 0 }}"
 # Whether each host runs the watcher, which sends alerts. By default it runs if a variable above needs it.
 stack_watch: >-
   {{ stack_runs_on == 'hosts' and (stack_watch_notify != [] or stack_watch_ping != '' or stack_watch_restart | bool or stack_metrics | bool) }}
-# The port on which the alerting service serves its metrics.
+# The port on which the watcher serves its metrics.
 stack_watch_port: 9672
 
 ## Backups

@@ -106,4 +106,4 @@ class Program:
             if process.wait():
                 errors.seek(0)
                 reason = errors.readline().decode(errors="replace").strip()
-                raise CannotEncrypt(reason or f"age ended with status {process.returncode}")
+                raise CannotEncrypt(reason or f"age exited with status {process.returncode}")

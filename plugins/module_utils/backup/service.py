@@ -177,7 +177,7 @@ def take_away(settings: Settings) -> None:
     if done.returncode:
         (directory / listing.FAILED).write_text(str(done.returncode), encoding="utf-8")
         raise NotTaken(
-            f"{place} is only on this host: `stack_backup.command` ended with status {done.returncode}"
+            f"{place} is only on this host: `stack_backup.command` exited with status {done.returncode}"
         )
     names = [name for name in listing.copied_backups(directory) if (directory / name).exists()]
     (directory / listing.TAKEN).write_text("\n".join([*names, place.name]), encoding="utf-8")

@@ -58,10 +58,10 @@ def run(argv: Sequence[str], seconds: float = SHORT, both: bool = False, failing
     except FileNotFoundError:
         raise DockerError("`docker` is not installed on this machine", "command -v docker") from None
     except subprocess.TimeoutExpired:
-        raise DockerError(f"`{' '.join(argv[:3])}` did not end within {seconds:g} s") from None
+        raise DockerError(f"`{' '.join(argv[:3])}` did not finish within {seconds:g} s") from None
     if result.returncode and not failing:
         lines = [line.strip() for line in (result.stderr or result.stdout or "").splitlines() if line.strip()]
-        message = lines[-1] if lines else f"it ended with status {result.returncode}"
+        message = lines[-1] if lines else f"it exited with status {result.returncode}"
         raise DockerError(message, "docker info", lines[-LOG_LINES:])
     return result.stdout
 

@@ -69,7 +69,7 @@ def _end_group(group: int) -> None:
     while _signal_group(group, 0):
         if (now := time.monotonic()) > deadline:
             with suppress(OSError):
-                os.write(1, f"killed, since it has not ended within {GRACE:g} s\n".encode())
+                os.write(1, f"killed, since it has not exited within {GRACE:g} s\n".encode())
             return
         if now > look:
             if not (members := _members(group)):

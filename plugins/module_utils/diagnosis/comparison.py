@@ -34,9 +34,9 @@ def _file(entry: Entry) -> str | None:
     except files.Refused as refused:
         return refused.message
     if content is None:
-        return Missing(f"`{entry['name']}` is gone")
+        return Missing(f"`{entry['name']}` is missing")
     if files.digest(content) != entry.get("sha256"):
-        return f"`{entry['name']}` has other content" if content else Missing(f"`{entry['name']}` {EMPTY}")
+        return f"`{entry['name']}` has been modified" if content else Missing(f"`{entry['name']}` {EMPTY}")
     return _attributes(entry)
 
 
@@ -46,14 +46,14 @@ def _directory(entry: Entry) -> str | None:
         return None
     status = files.status(files.behind_link(Path(entry["name"])))
     if status is None or not stat.S_ISDIR(status.st_mode):
-        return Missing(f"the directory `{entry['name']}` is gone")
+        return Missing(f"the directory `{entry['name']}` is missing")
     return _attributes(entry)
 
 
 def _link(entry: Entry) -> str | None:
     path = Path(entry["name"])
     if not path.is_symlink():
-        return Missing(f"the link `{path}` is gone")
+        return Missing(f"the link `{path}` is missing")
     target = str(path.readlink())
     return (
         None
@@ -63,12 +63,16 @@ def _link(entry: Entry) -> str | None:
 
 
 def _absent(entry: Entry) -> str | None:
-    return f"`{entry['name']}` is there again" if files.status(Path(entry["name"])) else None
+    return (
+        f"`{entry['name']}` exists again, although Rabbitry removed it"
+        if files.status(Path(entry["name"]))
+        else None
+    )
 
 
 def _account(entry: Entry) -> str | None:
     is_there = accounts.exists(entry["kind"], entry["name"])
-    return None if is_there else f"the {entry['kind']} `{entry['name']}` is gone"
+    return None if is_there else f"the {entry['kind']} `{entry['name']}` is missing"
 
 
 def _package(entry: Entry) -> str | None:
@@ -88,7 +92,7 @@ def _service(entry: Entry) -> str | None:
     units = entry.get("unit_path") or []
     for path in [units] if isinstance(units, str) else units:
         if files.status(Path(path)) is None:
-            return Missing(f"`{path}` of the service `{entry['name']}` is gone")
+            return Missing(f"`{path}` of the service `{entry['name']}` is missing")
     return None
 
 

@@ -40,7 +40,7 @@ def unit_files(
 
 def changes_unit(path: Path, service: str) -> str:
     """The sentence about a file of others that changes a service."""
-    return f"`{path}` changes the service {service}, and is not from the inventory"
+    return f"`{path}` changes the service {service}, and does not come from your inventory"
 
 
 def turning_off(path: Path) -> str:

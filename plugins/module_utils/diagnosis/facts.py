@@ -12,7 +12,7 @@ from ..phrases import shortened
 
 UP, FIX_PERMISSIONS = "./inv up", "./inv fix permissions"
 # The reasons of a finding whose hint follows from the facts.
-IN_THE_WAY = "something that Rabbitry has not set up is in its way"
+IN_THE_WAY = "something that Rabbitry did not set up prevents the service from starting"
 DIFFERS = "the host differs from what the inventory declares"
 # The differences inside a server that runs. Its problems have fixes that need no restart.
 LIVE = ("settings", "definitions", "plugins", "data")
@@ -75,7 +75,7 @@ class Facts:
         if removed := foreign[:MOST] or suspects:
             commands = [*dict.fromkeys(one["command"] for one in removed), UP]
             remarks = dict.fromkeys(filter(None, (one["remark"] for one in removed)))
-            remark = "; ".join([f"the `sudo` part on {self.host}", *remarks])
+            remark = "; ".join([f"run the `sudo` part on {self.host}", *remarks])
             return f"{' && '.join(commands)}   # {remark}", IN_THE_WAY
         # `fix permissions` reads all of a very large tree, which `up` does not, but it starts no service.
         is_of_modes = self.is_retried and {one.get("damage") for one in placed} == {PERMISSIONS}

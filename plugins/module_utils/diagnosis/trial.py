@@ -110,7 +110,7 @@ def failures(user: str, needs: Sequence[Need]) -> list[Failure]:
         done = programs.run([sys.executable, "-I", "-S", "-c", PROGRAM], SECONDS, input=given, cwd="/")
     except subprocess.TimeoutExpired as late:
         if not late.stdout:
-            raise OSError(f"a name or a path gives no answer within {SECONDS} s") from None
+            raise OSError(f"looking up a host name or a path took longer than {SECONDS} s") from None
         printed = late.stdout.decode()
     else:
         if done.returncode:

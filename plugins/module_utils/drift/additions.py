@@ -44,8 +44,11 @@ def of_environments(entries: Sequence[Entry], damaged: set[str]) -> Iterator[Add
             if added.suffix == ".dist-info":
                 remove = f"uv pip uninstall --python {path}/bin/python {added.name.partition('-')[0]}"
             yield {
-                "message": f"`{added}` was installed by hand, and the next environment will not have it",
-                "hint": f"./inv deploy   # once the application's packages have it; or: sudo {remove}",
+                "message": f"`{added}` was installed by hand, and will be missing from the next virtualenv",
+                "hint": (
+                    "./inv deploy   # after you have added it to the application's requirements; or: sudo "
+                    f"{remove}"
+                ),
             }
 
 

@@ -23,9 +23,9 @@ def _version(entry: Entry) -> str | None:
     if not entry.get("digest") or versions.linked(repair.LINKS[versions.kind]) != path.name:
         return None
     if not path.exists():
-        return Missing(f"the {entry['kind']} `{path}` is gone")
+        return Missing(f"the {entry['kind']} `{path}` is missing")
     if not versions.note(path.name):
-        return Missing(f"`{path / NOTE}` is gone or empty")
+        return Missing(f"`{path / NOTE}` is missing or empty")
     damage = [
         one._replace(how=EMPTY) if one.how == manifest.CHANGED and _is_empty(path / one.name) else one
         for one in repair.damage(versions, path.name)

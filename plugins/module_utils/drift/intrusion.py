@@ -71,4 +71,4 @@ def _read_settings(path: Path) -> dict[str, str]:
 
 def _sign(subject: str, configured: Mapping[str, str], declared: str, path: str) -> Sign:
     target = PurePosixPath(configured.get("dir", declared)) / configured.get("dbfilename", "dump.rdb")
-    return Sign.of(f"{subject} `{target}`, and `{declared}` is declared", path)
+    return Sign.of(f"{subject} `{target}` instead of `{declared}`", path)

@@ -157,7 +157,7 @@ class Ownership:
             return []
         before, after = describe(status.st_uid, status.st_gid, actual_mode), describe(uid, gid, mode)
         if entry["kind"] == "file" and status.st_nlink > 1:
-            why = f"`{path}` ({before}) is a hard link to a file that has another name too"
+            why = f"`{path}` ({before}) has more than one hard link"
             return [finding_of(Sign.of(why, str(path)))]
         self.changes.make(
             str(path), f"{before}\n", f"{after}\n", lambda: correct_path(real, status, uid, gid, mode)

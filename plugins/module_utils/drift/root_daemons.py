@@ -71,7 +71,7 @@ def _daemon(entry: Entry, process: processes.Process) -> RootDaemon:
     subcommand = _subcommand(process.arguments)
     command = " ".join([*words, *([subcommand] if subcommand and subcommand not in words else [])])
     message = (
-        f"`{command}` (pid {process.pid}) runs as root, started by hand and not as the service "
-        f"{entry['name']}, which cannot use the files that it writes"
+        f"`{command}` (pid {process.pid}) was started by hand as root, so the service {entry['name']} "
+        "cannot use the files that it writes"
     )
     return {"message": message, "hint": f"sudo kill {process.pid} && ./inv up", "pid": process.pid}

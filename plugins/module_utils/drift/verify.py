@@ -115,7 +115,7 @@ def ownership_drift(
         suspicions += [*signs, *map(finding_of, intrusion.of_redis(ledger.entries, redis_password))]
         for server in persistence.servers(ledger.entries):
             if persistence.refuses_writes(server, redis_password):
-                why = f"Redis at {server.address} takes no writes: its last save failed"
+                why = f"Redis at {server.address} refuses writes: its last save failed"
                 differences.append({"owner": ledger.owner, "kind": "data", "name": server.data, "why": why})
     return differences, suspicions
 

@@ -71,7 +71,7 @@ def _ask(question: Question) -> AppFacts:
     try:
         done = import_check.run(python, program, directory, user, file, deadline(question))
     except (KeyError, OSError) as error:
-        return {"fault": f"the application cannot be asked: {error}"}
+        return {"fault": f"the application cannot be inspected: {error}"}
     return read(done.stdout, done.stderr, question.app.module)
 
 

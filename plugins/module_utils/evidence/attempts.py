@@ -33,11 +33,14 @@ from .rabbitmq_figures import TIMEOUT
 # Seconds for an answer; a web program may import the application at its first request.
 SECONDS = 8.0
 DONE = Attempt(fault="", is_sure=True)
-ALARM = "sudo rabbitmq-diagnostics status   # on its host; then free the disk or memory that its alarm names"
+ALARM = (
+    "sudo rabbitmq-diagnostics status   # run this on RabbitMQ's host; then free disk space or memory, "
+    "whichever the alarm names"
+)
 # {an error of Redis: the command after which it takes writes again, or that shows who does}
 REDIS_FIXES = {
-    "OOM": "CONFIG SET maxmemory 0   # lifts the limit until its next start",
-    "MISCONF": "BGSAVE   # once its directory has room, and is writable",
+    "OOM": "CONFIG SET maxmemory 0   # lifts the limit until Redis restarts",
+    "MISCONF": "BGSAVE   # run this once Redis' data directory has free space and is writable",
     "NOREPLICAS": "CONFIG SET min-replicas-to-write 0   # or start its replicas",
     "READONLY": "ROLE   # names the master, whose address the application needs",
 }
@@ -139,7 +142,7 @@ def request(
     except (http.client.HTTPException, ConnectionResetError):
         place = urlsplit(url)
         has_tls = place.port and tls.served_certificate(str(place.hostname), place.port, 1)
-        return Attempt(fault=f"gives no page for {url}, and hangs up", is_sure=not has_tls)
+        return Attempt(fault=f"closes the connection without a response for {url}", is_sure=not has_tls)
     except (OSError, ValueError) as error:
         return Attempt(fault=f"does not answer at {url}: {error}", is_sure=is_settled)
     if answer.status < 500:

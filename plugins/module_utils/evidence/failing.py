@@ -13,7 +13,7 @@ from ..waiting import in_time
 from .question import Question
 
 DEADLINE = 10.0
-IN_CONTAINER = "whether the files in its container differ, and what its account can do there"
+IN_CONTAINER = "whether the files in its container differ, and the permissions of its account there"
 
 
 def collect(question: Question, seen: Evidence) -> dict[str, Access]:
@@ -32,7 +32,7 @@ def collect(question: Question, seen: Evidence) -> dict[str, Access]:
         )
         for name, entry in entries.items()
     }
-    late = no_access(f"what its account can do, since that took longer than {DEADLINE:g} s")
+    late = no_access(f"the permissions of its account, since checking them took longer than {DEADLINE:g} s")
     return dict.fromkeys(trials, late) | in_time(trials, DEADLINE)
 
 

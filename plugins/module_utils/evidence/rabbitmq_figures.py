@@ -247,7 +247,9 @@ def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
     except (AmqpError, OSError) as error:
         # The monitor of a managed broker may have no right to AMQP.
         if "consumers" not in answer:
-            raise NoAnswer(f"RabbitMQ has no statistics, and counts no consumers by AMQP: {error}") from error
+            raise NoAnswer(
+                f"RabbitMQ has no statistics, and its consumers cannot be counted over AMQP: {error}"
+            ) from error
     return answer
 
 

@@ -19,9 +19,10 @@ def without_copies(queues: Sequence[str]) -> str:
     """The sentence that names the classic queues of a cluster, and says what that means."""
     is_one = len(queues) == 1
     return (
-        f"{queue_phrase(queues)} {'is a classic queue' if is_one else 'are classic queues'} without copies:"
-        f" while {'its' if is_one else 'their'} broker is down, sends fail and workers stop,"
-        " and waiting tasks are lost with its disk"
+        f"{queue_phrase(queues)} "
+        f"{'is an unreplicated classic queue' if is_one else 'are unreplicated classic queues'}: while "
+        f"{'its' if is_one else 'their'} broker is down, tasks cannot be sent and workers stop, and if its "
+        "disk fails, waiting tasks are lost"
     )
 
 
@@ -59,7 +60,7 @@ def incomplete_queues(
         if not queue.get("leader") or queue["leader"] not in online:
             faults.append(f"{label} has no leader: {len(online)} of its {len(members)} members are online")
         elif down := sorted(set(members) - {*online, *excused}):
-            faults.append(f"{label} misses its member on `{down[0]}`")
+            faults.append(f"{label} is missing its member on `{down[0]}`")
         elif len(members) < min(3, len(nodes)):
-            faults.append(f"{label} has {len(members)} members, and there are {len(nodes)} nodes")
+            faults.append(f"{label} has {len(members)} members, but there are {len(nodes)} nodes")
     return faults

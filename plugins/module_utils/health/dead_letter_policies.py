@@ -15,7 +15,7 @@ from ..model import App
 from .broker_objects import BrokerObjects, Policy, Queue, queue_phrase
 
 EXCHANGE, LIMIT = "dead-letter-exchange", "delivery-limit"
-DROPPED = "RabbitMQ 4 drops a dead letter that was looked at 20 times"
+DROPPED = "RabbitMQ 4 drops a dead letter after it has been read 20 times"
 # RabbitMQ passes over a policy with one of these keys, by the queue's type.
 STREAMS = ("max-age", "stream-", "initial-cluster-size")
 UNSUPPORTED = {
@@ -122,7 +122,7 @@ def _displaced_message(app: App, theirs: Policy, ours: Policy, queues: Sequence[
     elif EXCHANGE in theirs.definition:
         harm = f"sends dead letters to `{theirs.definition[EXCHANGE]}`, to which no queue is bound"
     else:
-        harm = f"has no `{EXCHANGE}`: tasks that are refused for good are lost"
+        harm = f"has no `{EXCHANGE}`: rejected tasks are lost"
     names = queue_phrase([queue.name for queue in queues])
     return (
         f"the policy `{theirs.name}` (priority {theirs.priority}) {wins} `{ours.name}` (priority "
@@ -136,7 +136,7 @@ def _missing_message(app: App, queues: Sequence[Queue], objects: BrokerObjects) 
     where = f"{queue_phrase([queue.name for queue in queues])} on vhost `{app.vhost}`{applied}"
     if queues[0].name == app.dead_letters:
         return f"no policy sets a `{LIMIT}` for {where}: {DROPPED}"
-    return f"no policy keeps dead letters for {where}: tasks that are refused for good are lost"
+    return f"no policy keeps dead letters for {where}: rejected tasks are lost"
 
 
 def _merged_policy(app: App, theirs: Policy, ours: Policy, queues: Sequence[Queue]) -> dict[str, Any]:
@@ -161,7 +161,7 @@ def _lines(entries: Sequence[Mapping[str, Any]]) -> str:
     """Write policies as the inventory's lines for `stack_policies`, in JSON: Python on hosts has no YAML."""
 
     def lines() -> Iterator[str]:
-        yield "stack_policies:   # beside the entries that you have"
+        yield "stack_policies:   # add this to your existing entries"
         yield from (f"  - {json.dumps(entry, ensure_ascii=False)}" for entry in entries)
 
     return "\n".join(lines())

@@ -294,7 +294,7 @@ class Evidence:
         """Why a Flower of this host fails its health check; "" if it passes, or has shown a page."""
         answer = NO_FLOWER | self.status["flower"].get(service, NO_FLOWER)
         if not answer["healthy"]:
-            return f"{service} says that it is not healthy"
+            return f"{service} reports that it is not healthy"
         return "" if self.flower_page else answer["fault"]
 
     def idle(self, vhost: str, queue: str) -> float:

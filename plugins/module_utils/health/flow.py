@@ -39,13 +39,13 @@ class Wait:
     def __str__(self) -> str:
         worker, running = self.worker, self.worker["running"]
         # The worker's own count includes Rabbitry's test tasks, so no queue's figure would agree with it.
-        waiting = "reserved tasks wait"
+        waiting = "reserved tasks are waiting"
         if self.queues:
             waiting = f"{tasks_wait(self.tasks)} in {some_names(self.queues, 3)}"
         if worker["is_silent"]:
-            return f"{waiting}, and `{worker['name']}` gives no sign of life"
+            return f"{waiting}, and `{worker['name']}` does not respond"
         if not self.is_busy:
-            return f"{waiting}, and `{worker['name']}` has begun none for {age(worker['quiet'])}"
+            return f"{waiting}, and `{worker['name']}` has started none for {age(worker['quiet'])}"
         runs = f"has run {some_names((run['task'] for run in running), 1)} for {age(worker['quiet'])}"
         return f"{waiting} for `{worker['name']}`, which {runs}"
 
@@ -226,7 +226,7 @@ class Flow:
         if self.record["is_starting"]:
             return {queue.name: "`dev` is starting the workers" for queue in waiting}
         return {
-            queue.name: f"{queue.ready:,} waiting, and neither its consumers nor a watcher tell since when"
+            queue.name: f"{queue.ready:,} waiting, but neither its workers nor a watcher knows how long"
             for queue in waiting
             if self.has_worker(queue) and self.ages[queue.name].at_most >= limit
         }
@@ -236,7 +236,7 @@ class Flow:
         """{measure that applies: why the record in Redis does not have it}."""
         app, work = self.stack.app, Work.of(self.stack.app, self.evidence)
         if app.task_outcomes and self.evidence.status["flow"] and not work.data:
-            return {"the tasks' outcomes": "Redis does not show their record"}
+            return {"task outcomes": "they cannot be read from Redis"}
         if not (app.beat and work.data) or self.evidence.is_developers(app):
             return {}
         if not work.schedule or work.schedule.is_stale(self.evidence.time):

@@ -21,7 +21,7 @@ UNREADABLE = "doctor/section_missing"
 IN_MAINTENANCE = "host/in_maintenance"
 UNREACHABLE = "doctor/host_unreachable"
 GONE = "host/gone"
-NOT_JUDGED = "the checks that need it could not judge"
+NOT_JUDGED = "the checks that need this data could not run"
 # {beginning of a service's name: groups of checks that fail when the service does}. A service that is not
 # listed here is a server, whose failure can make every check fail.
 AFFECTED_CHECKS = {
@@ -213,7 +213,7 @@ class Judge:
     def _crashed(self, slug: str, host: str, error: Exception) -> Finding:
         return Finding(
             f"the check `{slug}` crashed", (f"{type(error).__name__}: {error}",), slug=CRASHED, host=host,
-            subject=slug, why="the evidence has a form that it does not know", patience=LONG,
+            subject=slug, why="the collected data has a format that the check does not expect", patience=LONG,
             command="./inv doctor --save evidence.json", page=self._problem(slug).page, blind=True,
         )  # fmt: skip
 

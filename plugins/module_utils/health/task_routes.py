@@ -39,7 +39,7 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Finding]:
                 doubled.setdefault(_culprit(routes[other]), (name, other))
     place, declare = f"on vhost `{app.vhost}`", declare_command(stack)
     faults = [
-        Finding(f"no binding leads {what} to {queue_phrase(names)} {place}: they are lost", command=declare)
+        Finding(f"no binding routes {what} to {queue_phrase(names)} {place}: they are lost", command=declare)
         for what, names in lost.items()
     ]
     if holding := [
@@ -49,7 +49,9 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Finding]:
     ]:
         faults.append(
             Finding(
-                f"no binding leads to {queue_phrase(holding)} {place}: countdowns are lost", command=declare
+                f"no binding routes messages to {queue_phrase(holding)} {place}: tasks with a countdown are "
+                "lost",
+                command=declare,
             )
         )
     dead = app.dead_letters
@@ -58,13 +60,14 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Finding]:
     ):
         faults.append(
             Finding(
-                f"no binding leads to {queue_phrase([dead])} {place}: dead letters are lost", command=declare
+                f"no binding routes messages to {queue_phrase([dead])} {place}: dead letters are lost",
+                command=declare,
             )
         )
     return faults + [
         Finding(
-            f"the binding `{binding.source}` -> `{binding.destination}` by `{binding.key}` {place} "
-            f"leads tasks of the queue `{name}` to the queue `{other}` too: they run twice",
+            f"the binding `{binding.source}` -> `{binding.destination}` by `{binding.key}` {place} routes "
+            f"tasks of the queue `{name}` to the queue `{other}` too: they run twice",
             command=_removal_command(stack, binding),
         )
         for binding, (name, other) in doubled.items()

@@ -83,7 +83,7 @@ class Tally:
             f"{some_names(self.retrying, 1)} waiting for a retry": self.retrying,
             _held_by_killed_workers(self.stranded): self.stranded,
             running: self.running,
-            f"{self.kept:,} kept from a deployment": self.kept,
+            f"{self.kept:,} saved during a deployment": self.kept,
             counted(self.dead_letters, "dead letter"): self.dead_letters,
         }
         return ", ".join(text for text, applies in parts.items() if applies)
@@ -130,7 +130,7 @@ def hour_in_words(hour: Counts, lost: int = 0) -> str:
     }
     named = [f"{number:,} {outcome}" for outcome, number in others.items() if number]
     if not (hour.succeeded or named):
-        return "no task has ended in the last hour"
+        return "no task has finished in the last hour"
     return ", ".join([f"{counted(hour.succeeded, 'task')} succeeded in the last hour", *named])
 
 

@@ -96,7 +96,7 @@ def server_remedy(address: Address, *, is_silent: bool = False) -> str:
     if not fault:
         # Only at PostgreSQL was the login tried.
         is_sure = is_declared or address.scheme in database_login.POSTGRESQL
-        return f"mend what the error names at the database on {host}; its log says more" if is_sure else ""
+        return f"fix this error in the database on {host}; its log has details" if is_sure else ""
     if not is_declared and fault["why"] not in ("refused", "socket", "silent"):
         return ""
     tried = given if is_declared else tried

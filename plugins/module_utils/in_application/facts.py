@@ -207,7 +207,7 @@ def add_nodes(found: PrintedFacts, app: Any, connection: Any, expected: Sequence
     asking.start()
     asking.join(PATIENCE)
     if asking.is_alive() and "nodes" not in found:
-        found["broker_error"] = f"the broker did not take a message within {PATIENCE:g} s"
+        found["broker_error"] = f"the broker did not accept a message within {PATIENCE:g} s"
 
 
 def add_imported(found: PrintedFacts, app: Any, workers: Sequence[str]) -> None:

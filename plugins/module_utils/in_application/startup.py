@@ -83,7 +83,7 @@ def _explained(subject: str, use: Callable[..., object], *arguments: object) -> 
     try:
         use(*arguments)
     except Exception as error:
-        raise UnusableError(f"{subject} ends with {type(error).__name__}: {error}") from error
+        raise UnusableError(f"{subject} fails with {type(error).__name__}: {error}") from error
 
 
 def _use_serializer(name: str) -> None:
@@ -103,7 +103,7 @@ def _use_tls(options: object, url: object) -> None:
 
     scheme = str(url).partition("://")[0]
     if options and scheme in PLAIN and parse_url(str(url).partition(";")[0])["port"] not in TLS_PORTS:
-        raise UnusableError(f"it asks for TLS, and the server's address is {scheme}://, without TLS")
+        raise UnusableError(f"it asks for TLS, but the server's address is {scheme}://, without TLS")
 
 
 def _use_backend(app: Any) -> None:

@@ -169,7 +169,7 @@ class Workers:
         self.times_empty = 0 if messages else self.times_empty + 1
         if self.times_empty > 1:
             return {}
-        return {"lacks": "has begun no task", "but": f"{messages} wait", "mute": True}
+        return {"lacks": "has started no task", "but": f"{messages} wait", "mute": True}
 
     def declared(self) -> list[str]:
         """The names of the application's own tasks."""

@@ -17,7 +17,7 @@ def broker_losses(nodes: Answer, queues: Answer, leaving: set[str]) -> list[str]
     serving = {node["name"] for node in nodes if node.get("running") and not node.get("being_drained")}
     staying = serving - leaving
     if len(staying) * 2 <= len(nodes):
-        return [f"{len(staying)} of {len(nodes)} brokers would be left, which is no majority"]
+        return [f"{len(staying)} of {len(nodes)} brokers would be left, which is not a majority"]
     for queue in queues:
         members = set(queue.get("members") or ())
         left = members & staying & set(queue.get("online") or ())
@@ -33,7 +33,7 @@ def single_queues(queues: Answer, node: str, declared: Collection[tuple[str, str
     for queue in (one for one in queues if (one["vhost"], one["name"]) in declared):
         members = queue.get("members") or [queue.get("node")]
         if node in members and len(members) < MAJORITY:
-            return [f"the queue `{queue['name']}` has too few copies on other hosts"]
+            return [f"the queue `{queue['name']}` has too few replicas on other hosts"]
     return []
 
 
@@ -43,7 +43,7 @@ def redis_losses(hosts: int, sentinels: int, others: Sequence[Mapping[str, str]]
     `others` has the INFO of the servers that stay.
     """
     if hosts >= MAJORITY and sentinels * 2 <= hosts:
-        return [f"{sentinels} of {hosts} sentinels would be left, which is no majority"]
+        return [f"{sentinels} of {hosts} sentinels would be left, which is not a majority"]
     if not any(
         replica.get("role") == "master" or replica.get("master_link_status") == "up" for replica in others
     ):

@@ -60,7 +60,7 @@ def _judge_broker(question: Question, gone: Collection[str]) -> Verdict:
         return Verdict((), ())
     if len(brokers) < MAJORITY:
         return Verdict(
-            (), ["it has the only broker" if len(brokers) < 2 else "one of two brokers is no majority"]
+            (), ["it has the only broker" if len(brokers) < 2 else "one of two brokers is not a majority"]
         )
     try:
         nodes, queues = _from_any(question, NODES), _from_any(question, QUEUES)

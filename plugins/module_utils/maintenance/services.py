@@ -17,7 +17,7 @@ def refuse_other_run(who: Mapping[str, str], root: Path = ledger.ROOT) -> None:
     try:
         current_run.refuse_other(who, root)
     except current_run.Busy as busy:
-        raise HintedError(str(busy), "./inv status   # and try again when that run has ended") from busy
+        raise HintedError(str(busy), "./inv status   # and try again when that run has finished") from busy
 
 
 def mark(here: str, host: str, absence: Absence, root: Path = ledger.ROOT) -> None:

@@ -49,13 +49,13 @@ def judge(
     for task, limit in limits.items():
         if late := tasks[task].running_for(limit):
             usual, begun = brief(totals[task].counts.mean_run or 0), tasks[task].begun
-            hanging = f"`{task}` did not end within {age(limit)} in {late:,} of {begun:,} runs"
+            hanging = f"`{task}` did not finish within {age(limit)} in {late:,} of {begun:,} runs"
             return Proof(REFUTED, f"{hanging} (before: {usual} a run), and none has succeeded")
     outcomes = {
         "failed": [task for task, runs in tasks.items() if runs.failed],
         "asked for a retry": [task for task, runs in tasks.items() if runs.retried],
         "expired": [task for task, runs in tasks.items() if runs.expired],
-        "did not end yet": list(limits),
+        "did not finish yet": list(limits),
     }
     seen = ", ".join(
         f"{some_names(sorted(names), 2)} {outcome}" for outcome, names in outcomes.items() if names

@@ -170,7 +170,7 @@ class Apt(Dpkg):
             for mark, names in (("hold", held - self.held()), ("auto", automatic & self.manual())):
                 done, said = self._run("apt-mark", mark, *sorted(names)) if names else (True, "")
                 if not done:
-                    raise failure(f"{quoted(sorted(names))} cannot get the mark `{mark}` back", said)
+                    raise failure(f"{quoted(sorted(names))} cannot be marked as `{mark}` again", said)
 
     def reinstall(self, names: Sequence[str]) -> None:
         # With the version: apt would otherwise take a newer one, or succeed without a download.
@@ -183,7 +183,9 @@ class Apt(Dpkg):
             # A mirror drops a version when it gets the next one.
             for name in names:
                 if (offered := self.versions(name)) and installed[name] not in offered:
-                    message = f"`{name}` {installed[name]} lacks files, and apt offers only {quoted(offered)}"
+                    message = (
+                        f"`{name}` {installed[name]} is missing files, but apt offers only {quoted(offered)}"
+                    )
                     raise PackageError(message, "./inv up --upgrade") from error
             raise
 

@@ -140,7 +140,7 @@ class Contents:
         """Yield what is gone, empty, or has another owner or mode, parents first."""
         for package, path, recorded, status in self._changed():
             if status is None or _is_emptied(recorded, status):
-                yield Loss(package, path, "empty" if status else "gone", stat.S_ISDIR(recorded.mode))
+                yield Loss(package, path, "empty" if status else "missing", stat.S_ISDIR(recorded.mode))
             elif deviation := _deviation(path, recorded, status):
                 yield deviation
 

@@ -198,7 +198,7 @@ class Homebrew(Manager):
             ) from None
         except subprocess.TimeoutExpired as slow:
             raise PackageError(
-                f"`brew {' '.join(words)}` did not end within {slow.timeout:g} s", "brew doctor"
+                f"`brew {' '.join(words)}` did not finish within {slow.timeout:g} s", "brew doctor"
             ) from None
 
 

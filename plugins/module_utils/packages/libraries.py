@@ -108,7 +108,7 @@ def hint_for(said: str) -> str:
     when the message is not recognised.
     """
     names = packages_for(said)
-    return f"celery_app_packages: [{', '.join(names)}]   # added to those that it has" if names else ""
+    return f"celery_app_packages: [{', '.join(names)}]   # add this to the existing list" if names else ""
 
 
 def packages_for(said: str, root: Path = Path("/")) -> list[str]:

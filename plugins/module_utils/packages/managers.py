@@ -36,7 +36,7 @@ def for_host(log: Path = NO_LOG) -> Manager:
     if found := manager_or_none(log):
         return found
     raise PackageError(
-        "this host has neither apt-get nor dnf: Rabbitry installs packages by one of them",
+        "this host has neither apt-get nor dnf: Rabbitry needs one of them to install packages",
         "cat /etc/os-release",
     )
 

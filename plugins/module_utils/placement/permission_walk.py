@@ -277,7 +277,7 @@ class Walk:
         # The file may be another account's, hard-linked here: do nothing that the present owner could not do.
         needs_root = is_hard_link and ((uid, gid) != (status.st_uid, status.st_gid) or mode & ~present_mode)
         if needs_root and not self._is_ours(directory, name, path, status, uid):
-            yield Sign.of(f"`{path}` ({before}) is a hard link to a file that has another name too", path)
+            yield Sign.of(f"`{path}` ({before}) has more than one hard link", path)
             return
         is_same_kind = not (mode ^ present_mode) & stat.S_IXUSR
         if self.act and is_hard_link and is_same_kind and self.tree.is_right_elsewhere(status, self.owners):

@@ -66,7 +66,7 @@ class Trees:
 
     def notes(self) -> list[dict[str, str]]:
         """The {message, hint} that tells which paths of releases other accounts can no longer read."""
-        message = f"closed to other accounts, which could read them until now: {some_names(self.exposed)}"
+        message = f"other accounts can no longer read these paths: {some_names(self.exposed)}"
         return [{"message": message, "hint": ""}] if self.exposed and not self.changes.check else []
 
     def forget_others(self, asked: Iterable[TreeOptions]) -> None:

@@ -88,7 +88,7 @@ def find(root: Path, servers: list[str], ours: set[str], node: str = "") -> list
         data = [path for path in signs["data"] if holds_data(root / path)]
         evidence = [f"process {pid} ({described}) is running" for pid, described in running.items()]
         evidence += [f"/{path} holds data" for path in data] + [f"/{path} exists" for path in written]
-        evidence += [f"/{path} is not as its package has it" for path in changed]
+        evidence += [f"/{path} differs from the file in its package" for path in changed]
         if not evidence:
             continue
         # A Redis saves its data when it stops.

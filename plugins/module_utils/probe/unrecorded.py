@@ -14,7 +14,7 @@ from .answer import ForeignServer
 from .foreign_servers import table_of_servers
 from .guarded_ports import WRITTEN
 
-HINT = "./inv up --full   # writes them anew, and keeps all data and passwords"
+HINT = "./inv up --full   # recreates them, and keeps all data and passwords"
 
 
 def services(root: Path) -> list[str]:

@@ -144,7 +144,7 @@ class Connection:
             # A broker that blocks does not answer the closing either.
             self._socket.settimeout(0.2)
         if answer == BLOCKED:
-            raise AmqpError(0, f"it blocks all senders ({rest[1:].decode(errors='replace')})")
+            raise AmqpError(0, f"it blocks all publishers ({rest[1:].decode(errors='replace')})")
         if answer != ROLLED_BACK:
             raise _error(rest) if answer == CHANNEL_CLOSE else AmqpError(0, "it rejects the message")
 
@@ -170,7 +170,7 @@ class Connection:
         while unconfirmed:
             answer, rest = self._read()
             if answer != ACK:
-                why = "it blocks all senders" if answer == BLOCKED else f"`{target}` refuses a message"
+                why = "it blocks all publishers" if answer == BLOCKED else f"`{target}` refuses a message"
                 raise _error(rest) if answer == CHANNEL_CLOSE else AmqpError(0, why)
             number, multiple = struct.unpack(">QB", rest)
             unconfirmed -= set(range(first, number + 1)) if multiple else {number}

@@ -184,9 +184,12 @@ class Broker:
         self.api.close()
         if status:
             log = [line for line in (output + errors).splitlines() if line.strip()][-LOG_LINES:]
-            message = f"`{name} {next(word for word in words if word[0] != '-')}` ended with status {status}"
+            message = f"`{name} {next(word for word in words if word[0] != '-')}` exited with status {status}"
             if log[-1:] == ["badarg"] or ":no_exists" in output + errors:
-                hint = "./inv restart rabbitmq-server   # its database has ended, as after a full disk"
+                hint = (
+                    "./inv restart rabbitmq-server   # its internal database has crashed, for example "
+                    "after a full disk"
+                )
                 raise BrokerError(message, hint, log)
             raise BrokerError(message, f"{SUDO}rabbitmq-diagnostics status", log)
         return output

@@ -93,7 +93,7 @@ class Conversion:
                     self._move_back(connection, vhost, names)
             except (amqp.AmqpError, BrokerError, OSError) as error:
                 message = f"the conversion of the queues on vhost `{vhost}` has stopped: {error}"
-                raise BrokerError(message, "./inv up   # goes on; no message is lost") from error
+                raise BrokerError(message, "./inv up   # resumes it; no message is lost") from error
 
     def _add_missing_queues(self) -> None:
         """Declare the queue that an interrupted run has deleted, and the new ones for countdown tasks, which

@@ -42,7 +42,7 @@ def drift(
                 if definitions.digest(exported, entry["names"]) != entry["digest"]:
                     why = "the broker's definitions differ from the declared ones"
                 elif definitions.has_replaced_bindings(entry["names"], exported):
-                    why = "the broker has bindings for countdown tasks that the declared ones replace"
+                    why = "the broker has outdated bindings for countdown tasks"
         except ApiError as error:
             why = f"the broker's {entry['kind']} {UNREADABLE}: {error}"
         if why:

@@ -217,7 +217,7 @@ def conflict(change: Change, url: str, user: str, version: str = "", stays: str 
     parts = ", ".join(
         f"`{key}` {_value(before.get(key))} instead of {_value(after.get(key))}" for key in keys
     )
-    choices = "declare it as it is, choose another name or vhost, or drain and delete it"
+    choices = "declare it with its current settings, choose another name or vhost, or drain and delete it"
     if change.kind == "vhosts":
         message = f"{change} has {parts}, which RabbitMQ {version} sets only when it creates it: {choices}"
         return (

@@ -64,8 +64,8 @@ def refusal(seen: Mapping[str, Any], cookie: str, host: str) -> tuple[str, str] 
         )
     data = " and ".join(f"`{name}`" for name in seen["members"])
     message = (
-        f"host {host} has data of the RabbitMQ node {data} and another Erlang cookie than this cluster: "
-        "with a new cookie the node could not connect to its old cluster"
+        f"host {host} has data of the RabbitMQ node {data} and an Erlang cookie that differs from this "
+        "cluster's: with a new cookie the node could not connect to its old cluster"
     )
     condition = "only when its old cluster is gone, and the node keeps its name"
     return message, f"write `rabbitmq_replace_cookie: true` for {host}   # {condition}"

@@ -135,7 +135,7 @@ def set_policies(
     """Set the `wanted` policies at a managed RabbitMQ by its management API, and record in `outcome` which
     were set, or why they could not be. With `check` nothing is changed.
     """
-    outcome.unseen = "" if api else "it takes the management API, and `stack_broker_api_url` is empty"
+    outcome.unseen = "" if api else "this needs the management API, but `stack_broker_api_url` is empty"
     for entry in wanted:
         path = f"/api/policies/{quote(entry['vhost'], safe='')}/{quote(entry['name'], safe='')}"
         body = {key: value for key, value in entry.items() if key not in ("vhost", "name")}

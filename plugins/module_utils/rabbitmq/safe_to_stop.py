@@ -55,7 +55,7 @@ def _of_node(node: Fields) -> list[dict[str, str]]:
     if others := node.get("partitions"):
         listed = ", ".join(f"`{other}`" for other in others)
         reasons.append(
-            {"message": f"the node `{name}` is cut off from {listed}: a partition", "hint": STATUS}
+            {"message": f"the node `{name}` is cut off from {listed} by a network partition", "hint": STATUS}
         )
     return reasons
 

@@ -29,14 +29,17 @@ def upgrade_refusal(before: str, after: str) -> str:
     if not old or not new:
         return ""
     if new < old:
-        return f"RabbitMQ {after} is older than {before}, whose data is there: RabbitMQ does not support that"
+        return (
+            f"RabbitMQ {after} is older than {before}, which wrote the existing data: RabbitMQ does not "
+            "support downgrades"
+        )
     series = ".".join(map(str, new[:2]))
     newest = numbers(NEWEST)
     opened = OPENS.get(series, [NEWEST] if new[:2] > newest else [])
     if new[:2] == old[:2] or old[:2] > newest or any(_opens(step, old) for step in opened):
         return ""
-    opens = f"{series} opens that of {' or '.join(opened) or 'no other'}"
-    return f"RabbitMQ {after} cannot open the data of {before} that is there: {opens}"
+    opens = f"{series} can open the data of {' or '.join(opened) or 'no other'}"
+    return f"RabbitMQ {after} cannot open the existing data of {before}: {opens}"
 
 
 def _opens(oldest: str, old: Version) -> bool:

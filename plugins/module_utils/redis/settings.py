@@ -245,7 +245,7 @@ class Server:
             first = remaining[0]
             raise Different(
                 f"Redis at {self.host}:{self.port} has `{first.name} {first.live}` even after a restart, "
-                f"and `{first.declared}` is declared",
+                f"but the inventory declares `{first.declared}`",
                 f"redis-cli -h {self.host} -p {self.port} --askpass CONFIG GET {first.name}",
             )
         return Outcome(outcome.changes, True, outcome.undeclared)
@@ -333,8 +333,9 @@ class Server:
         for change in changes:
             if change.name in GUARDED:
                 raise Different(
-                    f"Redis at {self.host}:{self.port} has `{change.name} {change.live}` "
-                    f"and `{change.declared}` is declared: somebody set where it writes, as intruders do",
+                    f"Redis at {self.host}:{self.port} has `{change.name} {change.live}` instead of "
+                    f"`{change.declared}`: somebody changed where it writes its data, which is a sign of an "
+                    "intrusion",
                     f"redis-cli -h {self.host} -p {self.port} --askpass CONFIG GET dir",
                 )
 

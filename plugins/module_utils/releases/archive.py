@@ -82,8 +82,8 @@ def read(source: Path, is_left_out: Callable[[str, bool], bool] = lambda *_: Fal
     if size > LARGEST:
         largest = max(entries, key=lambda entry: entry.size)
         raise SurplusError(
-            f"`{source}` has {size >> 20} MiB of files, more than the {LARGEST >> 20} MiB of a release; "
-            f"the largest is `{largest.name}`, with {largest.size >> 20} MiB"
+            f"`{source}` has {size >> 20} MiB of files, more than the {LARGEST >> 20} MiB that a release "
+            f"may have; the largest is `{largest.name}`, with {largest.size >> 20} MiB"
         )
     return entries
 
@@ -97,7 +97,7 @@ def _walk(root: Path, above: str, is_left_out: Callable[[str, bool], bool]) -> I
         if stat.S_ISLNK(mode):
             target = Path(item.path).readlink()
             if target.is_absolute() or not (root / above / target).resolve().is_relative_to(root):
-                raise SurplusError(f"link `{item.path}` leads out of the source, to `{target}`")
+                raise SurplusError(f"link `{item.path}` points outside the source folder, to `{target}`")
             yield Entry(name, "link", os.fsencode(target))
         elif stat.S_ISDIR(mode):
             if item.name not in IGNORED_DIRECTORIES and not Path(item.path, "pyvenv.cfg").exists():

@@ -125,17 +125,18 @@ def run_all(commands: Sequence[Sequence[str]], place: Place, kind: str = "releas
         lines = [line for line in masked(output, secrets).splitlines() if line.strip()]
         if code is None:
             raise DeploymentError(
-                f"the {kind} command {shown} did not end within {place.seconds} s, and was killed",
+                f"the {kind} command {shown} did not finish within {place.seconds} s, and was killed",
                 "find out what it waits for, or give it more time with celery_app_release_seconds",
                 lines[-SHOWN:],
             )
         if code:
             failure = explain(lines, place.release, place.environment_file)
-            status = f"ended with status {code}" if code > 0 else f"was killed by signal {-code}"
+            status = f"exited with status {code}" if code > 0 else f"was killed by signal {-code}"
             cause = f": {failure.cause}" if failure.cause else ""
             raise DeploymentError(
                 f"the {kind} command {shown} {status}, as user `{place.user}`{cause}",
-                failure.hint or f"correct this and run it again: it begins with the first {kind} command",
+                failure.hint
+                or f"correct this and try again; the next run starts over with the first {kind} command",
                 failure.lines,
                 missing=failure.module,
             )

@@ -130,8 +130,10 @@ def _missing_module(module: str, output: str, release: Path) -> Failure:
     above, _, name = module.rpartition(".")
     if above:
         return Failure(
-            hint=f"`{above}` is there, but has no `{name}`: pin a version of its package that has it, "
-            f"or add the package that brings `{module}`",
+            hint=(
+                f"`{above}` is there, but has no `{name}`: pin a version of its package that has it, or add "
+                f"the package that provides `{module}`"
+            ),
             module=module,
         )
     # A package is named only where it is known: anybody can publish one under a module's name.
@@ -150,12 +152,16 @@ def _missing_module(module: str, output: str, release: Path) -> Failure:
     ):
         folder = (path.parent.parent if path.stem == "__init__" else path.parent).relative_to(release)
         return Failure(
-            hint=f"the project has `{name}` in {folder}/: import it by its whole name, or write "
-            f"`celery_app_environment: {{PYTHONPATH: {folder}}}`"
+            hint=(
+                f"the project has `{name}` in {folder}/: import it by its full name, or write "
+                f"`celery_app_environment: {{PYTHONPATH: {folder}}}`"
+            )
         )
     return Failure(
-        hint=f"if `{name}` is the project's own, put it into the source; "
-        f"otherwise add the package that brings it {TO_REQUIREMENTS}",
+        hint=(
+            f"if `{name}` is the project's own, put it into the source; otherwise add the package that "
+            f"provides it {TO_REQUIREMENTS}"
+        ),
         module=module,
     )
 
@@ -174,7 +180,7 @@ def _time_zone(output: str, links: Path) -> str:
     ]
     zones = {row[2 if row[0] == "L" else 1]: row[1] for row in rows}
     if missing[1] in zones:
-        return f"celery_app_packages: [tzdata-legacy]   # or write its present name, {zones[missing[1]]}"
+        return f"celery_app_packages: [tzdata-legacy]   # or use its current name, {zones[missing[1]]}"
     similar = difflib.get_close_matches(missing[1], zones, 1)
     return f"write a zone that exists, such as `{zones[similar[0]] if similar else 'UTC'}`"
 
@@ -250,7 +256,9 @@ def _server_hint(output: str) -> str:
                 f"nc -zv {server_address['host']} {port}   # {server} must accept connections from this host"
             )
     if match := re.search(r'permission denied to create extension "([\w-]+)"', output):
-        return f"sudo -u postgres psql DATABASE -c 'create extension \"{match[1]}\"'   # on its server"
+        return (
+            f"sudo -u postgres psql DATABASE -c 'create extension \"{match[1]}\"'   # on the database server"
+        )
     if match := re.search(r"(role|database) \"(\w+)\" does not exist", output):
         return f"sudo -u postgres create{'user --pwprompt' if match[1] == 'role' else 'db'} {match[2]}"
     return ""

@@ -50,7 +50,7 @@ class Killed:
         held = (
             f"the task{'s' if len(self.tasks) > 1 else ''} {named}"
             if named
-            else "the task that it may have run"
+            else "any task that it was running"
         )
         return {
             "message": f"the old `{self.service}` on {socket.gethostname()} was killed with {held} after "

@@ -99,8 +99,8 @@ def import_check(
         result = run(python, program, release, user, environment_file, seconds)
     except subprocess.TimeoutExpired as error:
         raise CannotImportError(
-            f"importing `{module}` did not end within {seconds:g} s",
-            "move what connects, waits or computes at import into functions",
+            f"importing `{module}` did not finish within {seconds:g} s",
+            "move code that connects, waits or computes at import time into functions",
         ) from error
     return read_result(result, module, release, user, environment_file)
 

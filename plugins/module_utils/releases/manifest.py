@@ -24,7 +24,7 @@ RELINKED = "relinked"
 ARCHIVE = "source.tar.gz"
 SCHEMA = 1
 FILE, PROGRAM, LINK, DIRECTORY, SPECIAL = "file", "program", "link", "directory", "special"
-CHANGED, GONE, ADDED = "has other content", "is gone", "was added"
+CHANGED, GONE, ADDED = "has been modified", "is missing", "was added"
 CODE = (".py", ".so", ".pth")
 # Seconds by which the times of files may lag behind the clock.
 LAG = 0.05

@@ -21,7 +21,7 @@ def mismatch(environment: Path) -> str:
     built = re.search(r"^version(?:_info)? *= *(\d+\.\d+)", text, re.MULTILINE)
     now = re.fullmatch(r"python(\d+\.\d+)t?", python.name)
     if built and not is_there:
-        return f"was built for Python {built[1]}, which is gone"
+        return f"was built for Python {built[1]}, which is no longer installed"
     if built and now and now[1] != built[1]:
         return f"was built for Python {built[1]}, and the host now has Python {now[1]}"
     return ""

@@ -54,7 +54,10 @@ def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:
     name, kind = address["name"], address["kind"]
     server = f"the stack's {kind}" if address["is_of_stack"] else f"the {kind}"
     source = f" from {host}" if host else ""
-    message = f"`{module}` cannot use {server} at {address['place']}{source}, by `{name}`: {address['error']}"
+    message = (
+        f"`{module}` cannot use {server} at {address['place']}{source}, as set in `{name}`: "
+        f"{address['error']}"
+    )
     if "remedy" in address:
         return Fault(message, address["remedy"])
     if kind == "broker":
@@ -64,8 +67,8 @@ def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:
     variable = "stack_app_database_url" if kind == "database" else "stack_app_redis_url"
     return Fault(
         message,
-        f"let `{name}` take its address and password from a variable, and give it that: "
-        f'`stack_app_environment: {{NAME: "{{{{ {variable} }}}}"}}`; docs/database.md has it in pieces',
+        f"let `{name}` take its address and password from a variable, and set that variable: "
+        f'`stack_app_environment: {{NAME: "{{{{ {variable} }}}}"}}`; docs/database.md shows other ways',
     )
 
 
@@ -79,6 +82,7 @@ def left_behind_fault(module: str, address: str, count: int) -> Fault:
     """The fault of tasks that wait at the `address` that an application has without the stack."""
     return Fault(
         f"{counted(count, 'task')} of `{module}` {'waits' if count == 1 else 'wait'} at {address}, the "
-        "project's own broker, from which the stack's workers take none",
-        "./inv help application/left_behind   # keep that broker, or give the senders the stack's",
+        "project's own broker, which the stack's workers do not use",
+        "./inv help application/left_behind   # keep that broker, or point your producers at the stack's "
+        "broker",
     )

@@ -149,7 +149,10 @@ class Rolling:
                 if failed.mute:
                     self.end(failed.service)
                 self.handover.remove_temporary(service, works=not failed.mute)
-                message = f"new tasks waited while `{service.name}` finished its own: {failed.fault.message}"
+                message = (
+                    f"new tasks had to wait while `{service.name}` finished its running tasks: "
+                    f"{failed.fault.message}"
+                )
                 self.notes.append({"message": message, "hint": "add a second worker for its queues"})
             elif self.trial:
                 self.trial.watch(temporary)

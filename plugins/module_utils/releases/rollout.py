@@ -135,7 +135,9 @@ class Rollout:
         except OSError as error:  # a full disk stops no rollback
             return [{"message": f"{where} may have changes made by hand: {error}", "hint": "./inv up"}]
         changes = manifest.sentence(releases.path(digest), differences)
-        message = f"{where} keeps changes made by hand, because the host lacks the original files: {changes}"
+        message = (
+            f"{where} still has changes made by hand, because the host lacks the original files: {changes}"
+        )
         return notes or [{"message": message, "hint": "./inv deploy   # from a checkout of that release"}]
 
     def _try(self, pair: Release) -> None:
@@ -208,7 +210,7 @@ class Rollout:
             elif not (failed := self.rolling.confirm(service) if self.by == UP else None):
                 self.rolling.handover.remove_temporary(service)
             if failed and service.name in self.failed_before:
-                message = f"{failed.fault.message}; it failed before the change of release too"
+                message = f"{failed.fault.message}; it also failed with the previous release"
                 self.rolling.notes.append(
                     {"message": message, "hint": failed.fault.hint, "subject": service.name}
                 )
@@ -234,10 +236,15 @@ class Rollout:
         is_other_release = previous.release != pair.release
         new = f"release {pair.release[:SHORT]}" if is_other_release else f"environment {pair.venv[:SHORT]}"
         if not previous.is_there(self.home):
-            raise NoWayBack(f"{new} is the only one, and {fault.message}", fault.hint, fault.log)
+            raise NoWayBack(
+                f"there is nothing to roll back to from {new}, and {fault.message}", fault.hint, fault.log
+            )
         if second_failure := self._replace_bad(failed, previous, deployments):
             second = second_failure.fault
-            message = f"{new} does not work: {fault.message}; nor does the one before: {second.message}"
+            message = (
+                f"{new} does not work: {fault.message}; the previous release does not work either: "
+                f"{second.message}"
+            )
             raise NoWayBack(message, second.hint, second.log)
         self._seal(sealed)
         old = (
@@ -246,7 +253,7 @@ class Rollout:
             else f"environment {previous.venv[:SHORT]}"
         )
         harm = self.trial.harm() if self.trial else None
-        raise TakenBack(f"{new} was taken back and {old} runs again", fault, harm)
+        raise TakenBack(f"{new} was rolled back and {old} runs again", fault, harm)
 
     def _replace_bad(self, failed: Failed, previous: Release, deployments: History) -> Failed | None:
         """Stop the workers of the bad release from beginning tasks, and restart all services with the

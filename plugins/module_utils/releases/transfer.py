@@ -86,7 +86,9 @@ def _offered(home: Path) -> Manifest:
 def _kept(home: Path, checksum: str, digits: str) -> Manifest:
     offered = _offered(home)
     if files.digest(" ".join(_ids(offered)).encode()) != checksum:
-        message = f"another run has changed the release at {home} on host {socket.gethostname()} meanwhile"
+        message = (
+            f"another run has changed the release at {home} on host {socket.gethostname()} in the meantime"
+        )
         raise DeploymentError(message, "./inv deploy")
     items = dict(pair for pair, digit in zip(offered.items.items(), digits, strict=True) if digit == "1")
     return Manifest(items, closed=offered.closed & items.keys())

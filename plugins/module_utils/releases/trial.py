@@ -34,10 +34,8 @@ PATIENCE, SHORT_PATIENCE = 30.0, 3.0
 LINES = 15
 # The kinds of the warnings about a smoke task that has not run, and about a task that looks worse.
 SMOKE_WAITS, IN_DOUBT = "smoke_task_waits", "in_doubt"
-HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` keeps such a release"
-HINT_OVERDUE = (
-    "./inv deploy --despite-failures   # keeps such a release, if the task is meant to take so long"
-)
+HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` deploys it anyway"
+HINT_OVERDUE = "./inv deploy --despite-failures   # deploys it anyway, if the task is meant to take so long"
 
 
 class Judged(TypedDict):
@@ -235,11 +233,11 @@ class Trial:
         where = _where(service)
         for task, (before, now) in verdict.slowdowns(look).items():
             message = f"`{task}` is slower {where}: a run takes {brief(now)} (before: {brief(before)})"
-            hint = "./inv rollback   # if that is not meant"
+            hint = "./inv rollback   # if you did not expect that"
             self.notes.append({"message": message, "hint": hint, "subject": f"slower {task}"})
         if verdict.outages:
             message = f"{some_names(sorted(verdict.outages))} was not judged {where}: "
-            message += "its runs fail or do not end, but so do those of the old release"
+            message += "it fails or hangs, but it does so with the old release too"
             subject = f"outages {sorted(verdict.outages)}"
             self.notes.append({"message": message, "hint": "./inv tasks --failed", "subject": subject})
         for doubt in verdict.doubts[:1]:
@@ -265,11 +263,11 @@ class Trial:
                 continue
             if end["state"] == "PENDING" and (why := self._why_waiting(service, end)):
                 note = {"message": f"{name} was not judged: {why}", "kind": SMOKE_WAITS}
-                self.notes.append({**note, "hint": f"./inv tasks {end['id']}   # shows its end"})
+                self.notes.append({**note, "hint": f"./inv tasks {end['id']}   # shows its outcome"})
                 patience = SHORT_PATIENCE
                 continue
             queue = end.get("queue")
-            idle = f"did not begin, although the workers of queue {queue} are idle"
+            idle = f"did not start, although the workers of queue {queue} are idle"
             left = f"stays in queue {queue}, from which no worker takes tasks"
             what = {
                 "PENDING": idle if queue in end.get("consumed", ()) else left,
@@ -296,7 +294,7 @@ class Trial:
             consumed = consumed + [name for one in alive for name in one.queues or ()]
         if is_busy and (queue in consumed or not consumed):
             return f"it waits behind other tasks in queue {queue}"
-        return "" if consumed else f"it has not begun in queue {queue}, and no worker says why"
+        return "" if consumed else f"it is still waiting in queue {queue}, for an unknown reason"
 
     def harm(self) -> Fault | None:
         """How many tasks have failed under the new release, with that number as `subject`; None for none.
@@ -356,7 +354,7 @@ class Trial:
             self.compares = False
             why = masked(str(error) or "no answer", ())
             message = (
-                f"the outcomes of the new release's tasks were not read on {socket.gethostname()}: {why}"
+                f"the outcomes of the new release's tasks could not be read on {socket.gethostname()}: {why}"
             )
             self.notes.append({"message": message, "hint": "./inv tasks --failed"})
 
@@ -369,7 +367,7 @@ def _sentence(worse: Worse, service: Service, verdict: Verdict, look: Look) -> s
     where, names = _where(service) if worse.is_own else "on the new workers", some_names(worse.tasks)
     if worse.kind == OVERDUE:
         baseline, runs = verdict.baseline(worse.tasks[0]), tasks[worse.tasks[0]]
-        message = f"{names} did not end within {baseline.trial_limit(runs):.0f} s in {worse.now.bad:,} of"
+        message = f"{names} did not finish within {baseline.trial_limit(runs):.0f} s in {worse.now.bad:,} of"
         usual = brief(baseline.usual.mean_run or 0)
         return f"{message} {worse.now.runs:,} runs {where} (before: {usual} a run)"
     failed = sum(tasks[task].failed for task in worse.tasks)

@@ -7,7 +7,10 @@ from collections.abc import Mapping, Sequence
 from ..phrases import some
 
 # How to make the application's own result backend count.
-RESULTS = "write `stack_app_results: settings` in your group_vars, of one of several `results: settings`"
+RESULTS = (
+    "write `stack_app_results: settings` in your group_vars, or `results: settings` in an entry of "
+    "`stack_apps`"
+)
 
 Setting = Mapping[str, str]
 
@@ -36,13 +39,15 @@ def notes(module: str, ignored: Sequence[Setting]) -> list[dict[str, str]]:
     notes = []
     for setting in ignored:
         if setting["why"] == "shadowed":
-            message = f"{message_start(setting, module)}: `{setting['new']}` is given too and wins"
+            message = (
+                f"{message_start(setting, module)}: `{setting['new']}` is also set, and takes precedence"
+            )
             hint = (
                 f"move the value of `{setting['name']}` to `{setting['new']}`, and delete `{setting['name']}`"
             )
             notes.append({"message": message, "hint": hint})
         elif setting["why"] == "misspelt":
-            message = f"{message_start(setting, module)}: Celery has none of that name"
+            message = f"{message_start(setting, module)}: Celery has no setting of that name"
             notes.append({"message": message, "hint": f"rename it to `{setting['new']}`"})
         elif setting["why"] == "environment":
             message = f"{message_start(setting, module)}: CELERY_RESULT_BACKEND in the environment wins"

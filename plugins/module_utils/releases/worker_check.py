@@ -230,7 +230,9 @@ class Remote:
 def lack(answer: WorkerAnswer) -> Lack | None:
     """What is wrong with a worker, by the output of worker.py; None when it works."""
     if "missing" in answer:
-        return Lack("registers other tasks than its release declares", describe_task_differences(answer))
+        return Lack(
+            "has registered different tasks from those in its release", describe_task_differences(answer)
+        )
     if "lacks" in answer:
         return Lack(answer["lacks"], answer.get("but", ""), mute=answer.get("mute", False), late=True)
     return None
@@ -240,6 +242,6 @@ def describe_task_differences(answer: WorkerAnswer) -> str:
     """Lists the tasks that only the release has, and those that only the worker has."""
     return " and ".join(
         f"{some_names(names)} {'is' if len(names) == 1 else 'are'} {word}"
-        for names, word in ((answer["missing"], "missing"), (answer["strange"], "not in it"))
+        for names, word in ((answer["missing"], "missing"), (answer["strange"], "not in the release"))
         if names
     )

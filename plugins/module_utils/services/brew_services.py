@@ -131,7 +131,7 @@ def end_leftovers(service: Service) -> None:
         try:
             processes.end(process)
         except (TimeoutError, PermissionError) as error:
-            raise SupervisorError(f"`{name}` does not end: {error}", f"kill {process.pid}") from None
+            raise SupervisorError(f"`{name}` does not exit: {error}", f"kill {process.pid}") from None
 
 
 def _services(action: str, formula: str, *options: str, seconds: float = SECONDS) -> str:
@@ -145,7 +145,7 @@ def _services(action: str, formula: str, *options: str, seconds: float = SECONDS
         ) from None
     except subprocess.TimeoutExpired as slow:
         raise SupervisorError(
-            f"`brew {' '.join(words)}` does not end within {slow.timeout:g} s", hint
+            f"`brew {' '.join(words)}` did not finish within {slow.timeout:g} s", hint
         ) from None
     if done.returncode:
         lines = [line for line in done.stdout.splitlines() if line.strip()]

@@ -155,7 +155,7 @@ def run(command: Sequence[str], seconds: float | None = 60) -> subprocess.Comple
         raise SupervisorError(f"`{command[0]}` is not installed") from None
     except subprocess.TimeoutExpired:
         raise SupervisorError(
-            f"`{' '.join(command)}` does not end within {seconds} s", " ".join(command)
+            f"`{' '.join(command)}` did not finish within {seconds} s", " ".join(command)
         ) from None
 
 

@@ -103,13 +103,16 @@ def check(path: Path, earlier: Sequence[Path], data: Data) -> None:
         names = content(directory, [*data.own, *data.others])
         if names and directory == path:
             wanted = data.own[0].rstrip("/")
-            message = f"`{data.service}` would start empty as `{wanted}`: `{path}` holds `{names[0]}`"
+            message = (
+                f"`{data.service}` would start without its data as `{wanted}`: `{path}` holds `{names[0]}`"
+            )
             raise DataElsewhere(message, data.keep.replace("%s", names[0]))
         if names:
             old, new = shlex.quote(str(directory)), shlex.quote(str(path))
             move = move_command(directory, data.files, f"{new}/") if data.files else f"mv {old}/* {new}/"
             message = (
-                f"`{data.service}` would start empty in `{path}`: `{directory}` has its data (`{names[0]}`)"
+                f"`{data.service}` would start without its data in `{path}`: `{directory}` has its data "
+                f"(`{names[0]}`)"
             )
             raise DataElsewhere(
                 message, f"{data.stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {shlex.quote(move)}"

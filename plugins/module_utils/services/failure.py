@@ -61,9 +61,9 @@ def tried(
         lost = filter(None, map(of_package, needs.missing(error)))
         found["obstacles"] += [one for one in lost if one["command"] not in known]
     except KeyError:
-        found["untried"] = f"what `{user}` can do, since this host has no such account"
+        found["untried"] = f"the permissions of `{user}`, since this host has no such account"
     except OSError as error:
-        found["untried"] = f"what `{user}` can do: {error}"
+        found["untried"] = f"the permissions of `{user}`: {error}"
     return found
 
 

@@ -70,7 +70,7 @@ def sentence(entry: Entry) -> str | None:
     except PermissionError:  # without root; the folder's mode is reported
         return None
     return Missing(
-        f"the data of `{entry['name']}` is lost: `{path / Path(names[0]).parts[0]}` is gone or empty"
+        f"the data of `{entry['name']}` is lost: `{path / Path(names[0]).parts[0]}` is missing or empty"
     )
 
 
@@ -129,7 +129,7 @@ def recover(ledger: Ledger, control: Control, service: Service, password: str, *
     except (NotReady, Refused) as error:
         raise HintedError(
             f"{here}, `{service.name}` has lost its files, and cannot be asked for the data: {error}",
-            f"sudo kill -9 {pid} && ./inv up   # gives up that data",
+            f"sudo kill -9 {pid} && ./inv up   # discards that data",
         ) from error
     if pid and not servers and not processes.has_deleted_files(pid, Path(entry["path"])):
         return f"{here}, the files of `{service.name}` are not in `{entry['path']}`, but it still runs"

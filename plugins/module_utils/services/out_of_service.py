@@ -61,7 +61,7 @@ class Marks:
 def refusal(host: str, absence: Absence) -> HintedError:
     """Build, but do not raise, the error of a command that needs a host which is in maintenance."""
     return HintedError(
-        f"`{absence.user}` has taken host {host} out for maintenance, and nothing was changed",
+        f"`{absence.user}` has taken host {host} out for maintenance, so nothing was changed",
         f"./inv maintenance {host} --end",
     )
 

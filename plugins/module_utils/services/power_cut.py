@@ -86,8 +86,8 @@ def _finish_first_start(run: Converge, service: Service, made: Sequence[Path]) -
     run.launch([service], run.control.states([service]))
     if _wait_or_stop(run, service):
         run.outcome.notes.append(
-            f"`{service.name}` on {socket.gethostname()} never finished its first start, and begins anew:"
-            f" the files of that start are now in `{folder}`"
+            f"`{service.name}` on {socket.gethostname()} never finished its first start, and starts again "
+            f"from scratch: the files of that start are now in `{folder}`"
         )
         return
     # The cause is another one, such as a taken port, and the files may have messages.

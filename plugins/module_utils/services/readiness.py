@@ -81,7 +81,7 @@ def _site(ready: Ready, working_dir: str) -> str:
         return f"{ready.http} does not answer ({error})"
     if answer.is_healthy(ready.status):
         return ""
-    other_name = "; it may not take that name, and the program's `domain` sets another"
+    other_name = "; it may be rejecting that host name; set another in the program's `domain`"
     refused = other_name if answer.status == 400 else ""
     return f"{ready.http} answers {answer}, not {ready.status}{refused}"
 
@@ -239,10 +239,10 @@ def _passes(service: Service) -> bool:
 def _describe_end(state: State, crashes: int, reason: str) -> str:
     because = f": {reason}" if reason else ""
     if crashes >= CRASHES:
-        return f"keeps ending ({crashes} times in a row){because}"
+        return f"keeps crashing ({crashes} times in a row){because}"
     if state.state == "missing":
         return "is not known to the supervisor"
-    return f"has ended and is not started again{because}" if state.state == "failed" else ""
+    return f"has exited and will not be restarted{because}" if state.state == "failed" else ""
 
 
 def _not_ready(service: Service, state: State, old_pid: int) -> str:

@@ -308,7 +308,7 @@ class Supervisord(Control):
             call("shutdown")
             # Wait for the end of the process, since it deletes its socket and pid file last.
             if wait_while(lambda: alive(process), END_SECONDS, 0.02):
-                raise SupervisorError(f"supervisord does not end within {END_SECONDS} s", f"ps -p {process}")
+                raise SupervisorError(f"supervisord did not exit within {END_SECONDS} s", f"ps -p {process}")
         if not pid():
             self._end_leftovers([])
             for name in RUNTIME_FILES:
@@ -316,7 +316,7 @@ class Supervisord(Control):
 
     def _end_leftovers(self, names: Sequence[str]) -> None:
         if Path(LEFTOVERS).exists():
-            _do([LEFTOVERS, "--keep-below", str(pid()), *names], "leftover processes do not end")
+            _do([LEFTOVERS, "--keep-below", str(pid()), *names], "leftover processes do not exit")
 
     def _renew(self, names: Sequence[str]) -> None:
         """Make supervisord read its files again, and load the changed programs."""

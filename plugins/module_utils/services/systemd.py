@@ -327,4 +327,4 @@ def _reason(block: dict[str, str]) -> str:
 
 
 def _last(text: str) -> str:
-    return next(iter(reversed(text.strip().splitlines())), "it says nothing")
+    return next(iter(reversed(text.strip().splitlines())), "it printed no message")

@@ -132,7 +132,7 @@ class ShellPath:
                     if name in named:
                         self.refusals.append(refused)
                     else:
-                        self.notes.append(f"`{name}` is left out: {refused.message}")
+                        self.notes.append(f"`{name}` was skipped: {refused.message}")
                     self._untouched.add(name)
         for entry in reversed(self.ledger.entries):
             if (entry["kind"], entry["name"]) not in self._wanted:
@@ -162,7 +162,7 @@ class ShellPath:
             )
         if startup_files.shell_name(user) not in startup_files.KNOWN:
             self.notes.append(
-                f"`{name}` is left out: the startup files of its shell `{user.shell}` are not known"
+                f"`{name}` was skipped: the startup files of its shell `{user.shell}` are not known"
             )
             return
         for startup in startup_files.startup_files(user, options["bash_login"]):

@@ -137,8 +137,12 @@ def drift(entry: Entry) -> str | None:
     except Refused as refused:
         return refused.message
     if present is None:
-        return f"the block in `{path}` is gone"
-    return None if files.digest(present) == entry["sha256"] else f"the block in `{path}` has other content"
+        return f"Rabbitry's block in `{path}` is missing"
+    return (
+        None
+        if files.digest(present) == entry["sha256"]
+        else f"Rabbitry's block in `{path}` has been modified"
+    )
 
 
 def _decode(text: bytes | None) -> str:

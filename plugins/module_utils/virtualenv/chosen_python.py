@@ -57,6 +57,6 @@ def unfit_note(python: Python, wanted: str, wish: Wish) -> dict[str, str]:
         hint = (
             "leave celery_app_python empty"
             if wanted
-            else "set celery_app_python to the path of one that fits"
+            else "set celery_app_python to the path of a suitable Python"
         )
     return {"message": f"{python.unfit}, but {used} is used: {why}", "hint": hint}

@@ -56,8 +56,8 @@ class PackageInstaller:
         installed = set(requirements.installed(self.path))
         if not installed and (skipped := next((line for line in own_lines if line.name), None)):
             raise DeploymentError(
-                f"none of the packages of the application's lock is for this Python and system: "
-                f"`{skipped.name}` only for `{skipped.marker}`",
+                "no package in the application's lock file applies to this Python and system: for example, "
+                f"`{skipped.name}` is only for `{skipped.marker}`",
                 "set celery_app_python to the version that the lock was made for",
             )
         added = self._add(own_lines, requirements.lines(lock), installed)

@@ -44,4 +44,8 @@ def changed_version_notes(before: Mapping[str, str], after: Mapping[str, str]) -
     """
     names = [name for name in sorted(before.keys() & after.keys()) if before[name] != after[name]]
     named = some((f"{name} {before[name]} to {after[name]}" for name in names), MOST_NAMED)
-    return [{"message": f"the new environment has other versions: {named}", "hint": ""}] if names else []
+    return (
+        [{"message": f"the new virtualenv has different package versions: {named}", "hint": ""}]
+        if names
+        else []
+    )

@@ -61,7 +61,7 @@ def _of_list(version: str, url: str, request: str) -> str:
             for build in json.loads(content).values()
         )
     except (ValueError, KeyError, TypeError, AttributeError):
-        return f"{_without_login(url)} is not a list of downloads as uv reads it"
+        return f"{_without_login(url)} is not a list of downloads in uv's format"
     return "" if is_listed else f"{_without_login(url)} has no Python {request} for {system} {machine}"
 
 

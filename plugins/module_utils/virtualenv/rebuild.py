@@ -118,7 +118,7 @@ def _same_versions(environments: VersionedDirectory, digest: str, recipe: Recipe
             else recipe
         )
     if not lock:
-        raise DeploymentError("its lock is gone")
+        raise DeploymentError("its lock file is missing")
     version = (environments.note(digest) or {}).get("python", recipe.version)
     python = recipe.python
     if version != recipe.version:

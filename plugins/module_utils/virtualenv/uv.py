@@ -38,11 +38,15 @@ HINTS = (
         r"certificate|UnknownIssuer|SSLError",
         "set celery_app_ca_file to the file of your certificate authority",
     ),
-    (r"No solution found|unsatisfiable|conflict", "allow more versions in the application's requirements"),
+    (
+        r"No solution found|unsatisfiable|conflict",
+        "loosen the version constraints in the application's requirements",
+    ),
     (
         r"hash",
-        "the lock has no hash for the file that this host needs: if it was made for another Python, set "
-        "celery_app_python to that version; else lock again for this system, with the host's index",
+        "the lock file has no hash for the file that this host needs: if it was made for another Python, "
+        "set celery_app_python to that version; otherwise regenerate it for this system, with the host's "
+        "index",
     ),
     (r"No space left", "df -h /opt"),
     (
@@ -97,7 +101,7 @@ def run(command: list[str], environment: Mapping[str, str], name: str) -> str:
     try:
         result = programs.run(command, DEADLINE, env=dict(environment), cwd="/", umask=0o022)
     except subprocess.TimeoutExpired as error:
-        raise DeploymentError(f"`{name}` did not end within {DEADLINE} s") from error
+        raise DeploymentError(f"`{name}` did not finish within {DEADLINE} s") from error
     except OSError as error:
         raise DeploymentError(f"`{command[0]}` cannot be run: {error.strerror}") from error
     if result.returncode:

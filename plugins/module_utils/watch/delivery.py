@@ -46,7 +46,7 @@ class Courier:
         try:
             self._waiting.put_nowait(message)
         except queue.Full:
-            self._report(self._target, "too many messages wait for it")
+            self._report(self._target, "too many alerts are waiting to be delivered to it")
 
     def _work(self) -> None:
         while True:

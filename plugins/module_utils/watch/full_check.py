@@ -43,7 +43,7 @@ def examine(settings: Settings) -> Sequence[Finding] | None:
         fault = done.stderr.strip().rpartition("\n")[2]
     except (OSError, subprocess.TimeoutExpired, ValueError) as error:
         fault = str(error)
-    print(f"the examination failed: {fault}", flush=True)
+    print(f"the checks could not be run: {fault}", flush=True)
     return None
 
 

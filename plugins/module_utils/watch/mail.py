@@ -55,8 +55,8 @@ def send(target: str, message: Message, timeout: float) -> None:
                 session.ehlo()
             elif login and options.get("tls") != "optional":
                 raise NotSent(
-                    "the mail server offers no TLS, and so gets no password: use `smtps://`, or add"
-                    " `&tls=optional` to send the password in clear"
+                    "the mail server offers no TLS, so the password was not sent: use `smtps://`, or add "
+                    "`&tls=optional` to send the password in clear"
                 )
         if login:
             _log_in(session, login)

@@ -114,9 +114,9 @@ def tasks_summary(last_ends: Mapping[str, int], look: Look, stack: Stack) -> Ite
         elif (ago := max(0, look.time - last)) <= RECENT:
             tally = Tally.of([Flow(replace(stack, apps=(app,)), look.evidence)])
             counts = "" if tally.is_clean else f" {str(tally)[:1].upper()}{str(tally)[1:]}."
-            yield f"Tasks{of_app} still run: the last one ended {ago:.0f} s ago.{waiting}{counts}"
+            yield f"Tasks{of_app} still run: the last one finished {ago:.0f} s ago.{waiting}{counts}"
         else:
-            yield f"No task{of_app} has ended {f'since {clock(last)}' if last else 'yet'}.{waiting}"
+            yield f"No task{of_app} has finished {f'since {clock(last)}' if last else 'yet'}.{waiting}"
 
 
 def _lines(
@@ -128,7 +128,7 @@ def _lines(
 ) -> Iterator[str]:
     since = clock(finding.since)
     if state == "over":
-        yield f"{host}: over since {clock(finding.gone)}: {finding.wrong}"
+        yield f"{host}: resolved at {clock(finding.gone)}: {finding.wrong}"
         return
     yield f"{host}: {finding.wrong}, {'still, ' if state == 'again' else ''}since {since}"
     if because := _because(finding, causes):

@@ -53,7 +53,7 @@ class Restarts:
             state = look.services[name]
             pid = state["pid"] if state["frozen"] else 0
             threading.Thread(target=restart, args=(name, pid), daemon=True).start()
-        return dict.fromkeys(services, "the watcher restarts it")
+        return dict.fromkeys(services, "the watcher is restarting it")
 
 
 def restart(service: str, frozen: int = 0) -> None:

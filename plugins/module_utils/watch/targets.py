@@ -24,7 +24,10 @@ DEADLINE = 10.0
 # Apprise sends to its service itself, in a program that has to start first.
 APPRISE = ("/usr/bin/apprise", "/opt/homebrew/bin/apprise", "/usr/local/bin/apprise")
 # The text of such an error would have a part of the address, which may be a password.
-UNUSABLE = "its address cannot be used: write special characters of a login as in a URL, `/` as `%2F`"
+UNUSABLE = (
+    "its address cannot be used: percent-encode special characters in the user name and password, such as "
+    "`/` as `%2F`"
+)
 
 
 def send(target: str, message: Message) -> None:
@@ -104,7 +107,7 @@ def _apprise(url: str, message: Message) -> None:
         except subprocess.TimeoutExpired:
             raise NotSent(f"`{Path(program).name}` took longer than {DEADLINE:g} s") from None
     if done.returncode:
-        raise NotSent(f"`{Path(program).name}` ended with status {done.returncode}")
+        raise NotSent(f"`{Path(program).name}` exited with status {done.returncode}")
 
 
 Sender = Callable[[str, Message], None]

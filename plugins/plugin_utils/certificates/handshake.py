@@ -36,4 +36,4 @@ def handshake_error(source: Mapping[str, str], name: str, flags: ssl.VerifyFlags
         return error.verify_message.rstrip(".")
     except ssl.SSLError as error:
         return str(error.reason or error).lower().replace("_", " ")
-    return "the handshake does not end"
+    return "the handshake does not finish"

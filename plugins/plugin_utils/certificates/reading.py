@@ -67,23 +67,23 @@ def fault(
         chain = x509.load_pem_x509_certificates(certificate.encode())
         trusted = x509.load_pem_x509_certificates(ca.encode())
     except ValueError:
-        return "cannot be read: it must be PEM, as its CA's"
+        return "cannot be read: it and its CA's certificate must be in PEM format"
     try:
         private = serialization.load_pem_private_key(key.encode(), None)
     except (TypeError, ValueError):
         return "has a key that cannot be read: it must be PEM, without a password"
     if _public(private.public_key()) != _public(chain[0].public_key()):
-        return "does not belong to its key"
+        return "does not match its private key"
     at = at or authority.now()
     if chain[0].not_valid_after_utc <= at:
-        return f"ended on {chain[0].not_valid_after_utc:%Y-%m-%d}"
+        return f"expired on {chain[0].not_valid_after_utc:%Y-%m-%d}"
     if chain[0].not_valid_before_utc > at:
-        return f"begins on {chain[0].not_valid_before_utc:%Y-%m-%d} only"
+        return f"is not valid before {chain[0].not_valid_before_utc:%Y-%m-%d}"
     if not _is_signed(chain, trusted):
         return f"was signed by `{_common_name(chain[-1].issuer)}`, which is not the CA that clients trust"
     wanted = authority.alternatives(authority.wanted_names(names) if own else names)
     missing = [str(name.value) for name in wanted if not _covers(_names(chain[0]), name)]
-    return f"is not for {', '.join(f'`{name}`' for name in missing)}" if missing else ""
+    return f"is not valid for {', '.join(f'`{name}`' for name in missing)}" if missing else ""
 
 
 def _is_signed(chain: list[x509.Certificate], trusted: list[x509.Certificate]) -> bool:

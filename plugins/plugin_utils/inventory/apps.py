@@ -34,7 +34,7 @@ def check_workers(
         if count > 1:
             yield Fault(
                 f"{count} workers are named `{name}`",
-                f"give each worker in stack_workers ({MODEL}) a name of its own",
+                f"give each worker in stack_workers ({MODEL}) its own name",
             )
     for queue in sorted(duplicates(queues)):
         yield Fault(
@@ -55,7 +55,7 @@ def check_workers(
             if queue not in queues:
                 yield Fault(
                     f"the worker `{name}` consumes `{queue}`, which `stack_queues` does not declare",
-                    f"add `{queue}` to stack_queues, or take it from the worker `{name}`",
+                    f"add `{queue}` to stack_queues, or remove it from the worker `{name}`",
                 )
         yield from misfits(worker, longest_task)
     consumed_anywhere = {queue for worker in workers for queue in worker.get("queues", [])} | set(elsewhere)
@@ -95,7 +95,8 @@ def check_apps(all_apps: Sequence[App], elsewhere: Mapping[str, Sequence[Worker]
     for name in duplicates(labels):
         yield Fault(
             f"{labels.count(name)} applications are named `{name}`",
-            f"give each application in stack_apps ({MODEL}) a name of its own, and one only `{name}`",
+            f"give each application in stack_apps ({MODEL}) its own name, so that only one is called "
+            f"`{name}`",
         )
     for key, what in UNIQUE.items():
         for value in duplicates(app[key] for app in all_apps if app[key] is not None):
@@ -137,7 +138,7 @@ def _check(app: App, elsewhere: Sequence[Worker]) -> Iterator[Fault]:
     if not app["workers"] and not elsewhere:
         variable = variable_of(app, "workers")
         yield Fault(
-            f"`{variable}` is empty on every host, so that nothing runs the tasks",
+            f"`{variable}` is empty on every host, so no worker would run the tasks",
             f"write `{variable.rpartition('.')[2]}: [{{name: default}}]`",
         )
     consumed_elsewhere = {str(queue) for worker in elsewhere for queue in worker.get("queues") or []}

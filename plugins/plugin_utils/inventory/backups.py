@@ -15,7 +15,7 @@ def warn_of_local_backups(stack: StackVariables, host: str) -> list[Fault]:
         return []
     return [
         Fault(
-            f"the daily backups are only on host {host}, and are lost with it",
-            """write `command: 'rsync -a "$1" nas:/backup/'` into `stack_backup`, with your own place""",
+            f"the daily backups are stored only on host {host}, and will be lost if that host is",
+            """write `command: 'rsync -a "$1" nas:/backup/'` into `stack_backup`, with your own target""",
         )
     ]

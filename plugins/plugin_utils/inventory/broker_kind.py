@@ -33,7 +33,9 @@ def check_broker_kind(
     broker = brokers.broker_kind(kind, brokers.managed_groups(stack))
     back = "write `stack_broker: rabbitmq`"
     what, other = (
-        ("RabbitMQ", f", or {back}") if kind != brokers.RABBITMQ else ("a broker of the stack's own", "")
+        ("RabbitMQ", f", or {back}")
+        if kind != brokers.RABBITMQ
+        else ("a broker that Rabbitry has set up", "")
     )
     for name, abilities in NEEDS.items():
         missing = [ability for ability in abilities if ability in broker["lacks"]]
@@ -42,26 +44,28 @@ def check_broker_kind(
             yield Fault(f"`{name}` needs {what}: {broker['lacks'][missing[0]]}", f"remove `{name}`{other}")
     is_shared = stack["stack_broker_database"] == "shared"
     if is_shared and not (kind == brokers.REDIS and stack["stack_backend_url"]):
-        message = "`stack_broker_database` is `shared`, and no Redis of `stack_backend_url` carries the tasks"
+        message = (
+            "`stack_broker_database` is `shared`, but the broker is not a Redis given by `stack_backend_url`"
+        )
         yield Fault(message, "remove `stack_broker_database`")
     if kind == brokers.RABBITMQ:
         return
     if stack["stack_runs_on"] == "compose":
-        message = f"`stack_broker` is `{kind}`, and a stack in containers has RabbitMQ"
+        message = f"`stack_broker` is `{kind}`, but a stack in containers always uses RabbitMQ"
         yield Fault(message, f"./inv up --on hosts   # or {back}")
     hosts = groups.get(broker["group"], [])
     if len(hosts) > 1:
         yield Fault(
             f"`stack_broker` is `{kind}`, and the group `{broker['group']}` has {len(hosts)} hosts "
-            f"({', '.join(hosts)}): a replica that becomes master lacks the newest tasks",
+            f"({', '.join(hosts)}): a failover would lose the newest tasks",
             f"leave one host in the group `{broker['group']}`, or {back}",
         )
     most = (brokers.LAST_DATABASE + 1) // 2
     for app in apps:
         if app["db"] >= most and not is_shared:
             yield Fault(
-                f"the application `{app['label']}` has the Redis database {app['db']}, and from {most} on "
-                f"they are for tasks, because `stack_broker` is `{kind}`",
+                f"the application `{app['label']}` has the Redis database {app['db']}, but databases from "
+                f"{most} on are reserved for tasks, because `stack_broker` is `{kind}`",
                 f"give it a `db` below {most}, or {back}",
             )
 
@@ -81,5 +85,5 @@ def check_server(stack: StackVariables, role_values: Mapping[str, Any]) -> Itera
     policy = settings.get("maxmemory-policy", "noeviction")
     if policy != "noeviction":
         message = f"`redis_settings` has `maxmemory-policy: {policy}`, and {why}"
-        hint = "remove `maxmemory-policy`; a cache wants a Redis of its own"
-        yield Fault(f"{message}: Redis would drop tasks for memory", hint)
+        hint = "remove `maxmemory-policy`; use a separate Redis for a cache"
+        yield Fault(f"{message}: Redis would evict tasks when its memory is full", hint)

@@ -50,19 +50,22 @@ def check_environment(environment: Environment, variable: str) -> Iterator[Fault
     """Faults for names and values that an environment file cannot hold; `variable` names them in messages."""
     for name, value in environment.items():
         if not isinstance(name, str):
-            message = f"YAML reads a name in `{variable}` as `{name}`, not as a text"
+            message = f"YAML reads a name in `{variable}` as `{name}`, not as a string"
             yield Fault(message, 'write the name in quotes, as in `"NO": …`')
         elif not VARIABLE.fullmatch(name):
             yield Fault(
                 f"`{name}` in `{variable}` is not a valid name of an environment variable",
-                "use letters, digits and `_`, and no digit first",
+                "use letters, digits and `_`, and do not begin with a digit",
             )
         if isinstance(value, list | tuple | Mapping):
             kind = "mapping" if isinstance(value, Mapping) else "list"
-            message = f"the value of `{name}` in `{variable}` is a {kind}, but must be a text"
+            message = f"the value of `{name}` in `{variable}` is a {kind}, but must be a string"
             yield Fault(message, f"write `{name}: '…'`, in quotes")
         elif "\0" in str(value):
-            message = f"the value of `{name}` in `{variable}` holds a NUL byte, which ends a text there"
+            message = (
+                f"the value of `{name}` in `{variable}` contains a NUL byte, which environment variables "
+                "cannot hold"
+            )
             yield Fault(message, f"take `\\0` out of `{name}`")
         elif fault := _ambiguous_spelling_fault(name, value):
             yield fault

@@ -101,10 +101,10 @@ def _missing_package_fault(
     app: App, start: str, package: str, origin: str, offered: Mapping[str, Part]
 ) -> Fault:
     if part := offered.get(package):
-        message = f"{start}, which {origin} has only in the {NOUNS[part.kind]} `{part.name}`"
+        message = f"{start}, which {origin} lists only in the {NOUNS[part.kind]} `{part.name}`"
         return Fault(message, advice(package, part, variable_of(app, part.kind)))
     hint = f"add `{package}` to the application's packages, and update {origin}"
-    return Fault(f"{start}, which {origin} lacks", hint)
+    return Fault(f"{start}, which {origin} does not list", hint)
 
 
 def valid_programs(app: App) -> list[Program]:
@@ -129,7 +129,7 @@ def _faults(app: App, program: Program, groups: Groups) -> Iterator[Fault]:
     given = words(program)
     if isinstance(program["command"], str) and SHELL & set(given):
         word = next(word for word in given if word in SHELL)
-        message = f"the command of `{variable}` has `{word}`, and is run without a shell"
+        message = f"the command of `{variable}` has `{word}`, but is run without a shell"
         yield Fault(message, f"write `command: [sh, -c, '{program['command']}']`")
     if program.get("port") and program.get("socket"):
         yield Fault(f"`{variable}` has both `port` and `socket`", "remove one of them")
@@ -157,5 +157,6 @@ def _faults(app: App, program: Program, groups: Groups) -> Iterator[Fault]:
 def _without_release(host: str, where: str) -> Fault:
     message = f"host {host} in {where} is not in the group `workers`, whose hosts have the application"
     return Fault(
-        message, f"write {host} into `workers` too; `stack_workers: []` for it leaves it without workers"
+        message,
+        f"write {host} into `workers` too; set `stack_workers: []` for it if it should run no workers",
     )

@@ -15,7 +15,7 @@ from .variables import as_stack, read_model
 
 Vars = dict[str, Any]
 # A template fails with this mark while there is no plan: only text comes out of Jinja.
-WAITS = "it uses the plan, which cannot be made"
+WAITS = "it depends on `rabbitry_plan`, which could not be computed"
 
 
 @dataclass(frozen=True)

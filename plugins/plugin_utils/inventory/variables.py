@@ -184,7 +184,7 @@ def check_groups(
     for host in groups.get("monitoring", []):
         if own and host not in own:
             yield Fault(
-                f"host {host} is in the group `monitoring` and in no other one of the stack",
+                f"host {host} is in the group `monitoring` but in no other group of the stack",
                 f"write a host of the stack into `monitoring`, such as {min(own)}",
             )
     for group, purpose in GROUPS.items():
@@ -194,16 +194,19 @@ def check_groups(
             yield Fault(message, f"ansible-inventory -i {inventory} --graph")
         if len(hosts) == 2 and group == "backends":
             yield Fault(
-                f"the group `backends` has 2 hosts ({', '.join(hosts)}): when one is gone, "
-                "one sentinel is no majority, and Redis does not fail over",
-                "add a third host to the group `backends`, any that runs workers will do; or leave one",
+                f"the group `backends` has 2 hosts ({', '.join(hosts)}): if one fails, the remaining "
+                "sentinel is not a majority, and Redis does not fail over",
+                "add a third host to the group `backends`, such as one that runs workers; or keep only one",
             )
 
 
 def check_sentinel(groups: Groups, password: str) -> Iterator[Fault]:
     """A fault for a Redis password that Sentinel cannot read back from the file into which it writes it."""
     if len(groups.get("backends", [])) > 1 and UNWRITABLE.search(password):
-        message = "`stack_redis_password` has a blank or a quote, which Sentinel cannot write down"
+        message = (
+            "`stack_redis_password` contains a space or a quote, which Sentinel cannot store in its "
+            "configuration"
+        )
         yield Fault(message, "give it another one, or put one host in the group `backends`")
 
 
@@ -213,12 +216,18 @@ def check_contained(stack: StackVariables) -> Iterator[Fault]:
         return
     if stack["stack_backup"]:
         message = "`stack_backup` works on hosts only, and the stack runs in containers"
-        yield Fault(message, "./inv backup --to DIR   # by this machine's own cron, and `stack_backup: {}`")
+        yield Fault(
+            message,
+            "./inv backup --to DIR   # run this from cron on this machine, and write `stack_backup: {}`",
+        )
     for name, without in WATCHER.items():
         if stack.get(name):
             message = f"`{name}` works on hosts only: in a container the watcher would need Docker's socket"
             hint = f"write `{name}: {without}`   # and let cron run `./inv status >/dev/null`"
-            yield Fault(f"{message}, and with that the whole machine", f"{hint}: it mails what is wrong")
+            yield Fault(
+                f"{message}, which gives control of the whole machine",
+                f"{hint}: cron then mails you the problems",
+            )
 
 
 def check_accounts(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
@@ -235,5 +244,5 @@ def check_accounts(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault
             message = f"{listed} name the same RabbitMQ user, `{name}`: each needs its own permissions"
             yield Fault(message, f"give `{variables[-1]}` another name")
         if name == "guest":
-            message = f"`{variables[0]}` is `guest`, the account that is removed"
+            message = f"`{variables[0]}` is `guest`, an account that Rabbitry removes"
             yield Fault(message, f"give `{variables[0]}` another name")

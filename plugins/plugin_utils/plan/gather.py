@@ -177,7 +177,8 @@ def _projects(state: Path, given: Vars) -> tuple[list[projects.Settings], list[F
     if found and given.get("ansible_connection") != "local":
         name, host = found[0].project.name, given["inventory_hostname"]
         message = (
-            f"the project `{name}` shares a stack of this machine, and the inventory has the host {host}"
+            f"the project `{name}` belongs to the stack on this machine, but the inventory has the host "
+            f"{host}"
         )
         return [], [Fault(message, "./inv init --env prod --host USER@HOST   # in the project's folder")]
     return found, []
@@ -269,7 +270,7 @@ class _Gatherer:
 
     def failure(self, error: Exception) -> Fault:
         host, inventory = self.given["inventory_hostname"], self.given.get("inventory_file", "INVENTORY")
-        message = f"the variables of host {host} make no stack: {str(error).splitlines()[0]}"
+        message = f"the variables of host {host} do not describe a valid stack: {str(error).splitlines()[0]}"
         return Fault(message, f"ansible-inventory -i {inventory} --host {host}")
 
     def inputs(self, decisions: Decisions) -> Inputs:

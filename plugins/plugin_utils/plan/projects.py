@@ -74,7 +74,7 @@ def _load_settings(project: Project, path: Path, load: Callable[[str], Any], has
         text = path.read_text(encoding="utf-8-sig")
         variables = load(text if has_release else projects.without_release_part(text)) or {}
         if not isinstance(variables, Mapping):
-            raise ValueError("it must have names with values")
+            raise ValueError("it must be a mapping of names to values")
     except (OSError, ValueError) as error:
         reason = getattr(error, "strerror", None) or error
         message = f"the settings of the project `{project.name}`, `{path}`, cannot be read: {reason}"
@@ -161,7 +161,7 @@ def settings_faults(given: Mapping[str, object]) -> list[Fault]:
     faults = [replace(fault, message=f"`{path}`: {fault.message}") for fault in ignored]
     name = projects.SECRET_ENVIRONMENT
     if given.get(name) and not all(isinstance(given.get(one) or {}, Mapping) for one in (name, ENVIRONMENT)):
-        message = f"`{name}` cannot be added to `{ENVIRONMENT}`: each must have names with values"
+        message = f"`{name}` cannot be added to `{ENVIRONMENT}`: each must be a mapping of names to values"
         faults.append(Fault(message, "write each variable in a line of its own, as `NAME: VALUE`"))
     return faults
 
@@ -177,12 +177,12 @@ def _ignored_keys(text: str, path: str) -> Iterator[Fault]:
             continue
         name, edit = key[1], editing(path, line=number)
         if name in lines:
-            message = f"`{name}` in line {lines[name]} has no effect, because line {number} has it again"
-            yield Fault(message, f"{edit}   # make one of the two")
+            message = f"`{name}` in line {lines[name]} has no effect, because line {number} sets it again"
+            yield Fault(message, f"{edit}   # merge the two")
         elif not (name.startswith(PREFIX) or name in used or key[2] == "&"):
             near = difflib.get_close_matches(name, KEYS, n=1, cutoff=0.7)
             fix = f"did you mean `{near[0]}`" if near else "indent it below its variable, or remove it"
-            message = f"`{name}` in line {number} is no variable of the stack, and no template uses it"
+            message = f"`{name}` in line {number} is not a Rabbitry variable, and no template uses it"
             yield Fault(message, f"{edit}   # {fix}")
         if key[2] in (None, "{", "["):
             lines[name] = number

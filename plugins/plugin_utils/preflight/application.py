@@ -100,7 +100,7 @@ def judge_application(seen: AppOnHost, app: App, groups: tuple[str, ...], host: 
         hint = (
             f'write a version, as `{variable_of(app, "python")}: "3.12"`: uv downloads one that a host lacks'
         )
-        yield Fault(f"{message}, and 3.11 or newer is needed", hint)
+        yield Fault(f"{message}, but 3.11 or newer is needed", hint)
     elif python and python.get("writable") and not app["venv"]:
         variable = variable_of(app, "python")
         yield Fault(
@@ -115,8 +115,8 @@ def judge_application(seen: AppOnHost, app: App, groups: tuple[str, ...], host: 
         yield Fault(f"{where}: on host {host} that {directory['fault']}", f"namei -l {path}")
     if "beat" in seen and (table := seen["beat"]["table"]):
         yield Fault(
-            f"`beat_scheduler` of `{app['label']}` on host {host} is `{table}`, which works for a single "
-            "beat only: each of several would send every task",
+            f"`beat_scheduler` of `{app['label']}` on host {host} is `{table}`, which supports only one "
+            "beat: several beats would each send every task",
             "leave one host in the group `scheduler`, or take `beat_scheduler` out of the settings",
         )
     if venv := seen.get("venv"):
@@ -129,7 +129,7 @@ def judge_account(seen: AppOnHost, app: App, user: str, host: str) -> Iterator[F
     for path, owner in seen.get("owners", {}).items():
         # The hint for the others needs an account that the run has yet to make.
         if owner not in (user, "root") and not owner.isdecimal():
-            message = f"`{path}` on host {host} belongs to `{owner}`, and the services would run as `{user}`"
+            message = f"`{path}` on host {host} belongs to `{owner}`, but the services would run as `{user}`"
             yield Fault(message, ownership_hint(path, owner, user, variable))
     found = seen.get("account")
     if (
@@ -138,8 +138,8 @@ def judge_account(seen: AppOnHost, app: App, user: str, host: str) -> Iterator[F
         and (lacking := [name for name in app["user_groups"] or () if name not in found["groups"]])
     ):
         yield Fault(
-            f"the account `{user}` on host {host} is not in {some_names(lacking)}, and Rabbitry changes no "
-            f"account that `{variable}` finds",
+            f"the account `{user}` on host {host} is not in {some_names(lacking)}, and Rabbitry does not "
+            f"change the existing account that `{variable}` names",
             f"sudo usermod --append --groups {','.join(lacking)} {user}   # on {host}",
         )
 
@@ -192,8 +192,8 @@ def without_copies(app: App, role_variables: Mapping[str, Any], state: str) -> l
         why = "Celery before 5.5 cannot use quorum queues"
     whose = f" of `{app['name']}`" if app["name"] else ""
     message = (
-        f"the queues{whose} are classic queues without copies, since {why}:"
-        " while a queue's broker is down, sends fail and workers stop"
+        f"the queues{whose} are unreplicated classic queues, since {why}: while a queue's broker is down, "
+        "tasks cannot be sent and workers stop"
     )
     hint = conversion_hint(is_celery_old=is_old, variable=variable)
     return [message if is_asked else f"{message}\nhint: {hint}"]
@@ -205,7 +205,10 @@ def check_build(apps: Sequence[App]) -> Iterator[Fault]:
     """
     for app in filter(existing_directory, apps):
         for key in (key for key in ("build_commands", "writable", "public") if app.get(key)):
-            message = f"`{variable_of(app, key)}` works on releases, and `{app['source']}` is used as it is"
+            message = (
+                f"`{variable_of(app, key)}` only applies to deployed releases, but `{app['source']}` is "
+                "used as it is"
+            )
             yield Fault(message, f"leave `{variable_of(app, key)}` empty")
 
 
@@ -218,7 +221,7 @@ def _environment(venv: AppVenv, app: App, groups: tuple[str, ...], host: str) ->
     if venv["fault"]:
         yield Fault(f"{start} {venv['fault']}", f"namei -l {path}/bin/python")
     elif numbers(venv["version"]) < NEEDED:
-        yield Fault(f"{start} has Python {venv['version']}, and 3.11 or newer is needed", f"ls {path}/bin")
+        yield Fault(f"{start} has Python {venv['version']}, but 3.11 or newer is needed", f"ls {path}/bin")
     elif missing:
         install = f"{path}/bin/pip install" if "pip" in packages else f"uv pip install --python {path}"
         hint = f"{install} {' '.join(missing)}"

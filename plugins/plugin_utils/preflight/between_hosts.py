@@ -89,8 +89,8 @@ def judge_brokers(brokers: Sequence[str], host: str) -> list[str]:
         return []
     lost = (number - 1) // 2
     return [
-        f"a cluster of {number} brokers survives the loss of {lost or 'none'}, as one of {number - 1} does: "
-        f"{number + 1} brokers would survive the loss of {number // 2}"
+        f"a cluster of {number} brokers survives the loss of {lost or 'none'}, the same as a cluster of "
+        f"{number - 1}: {number + 1} brokers would survive the loss of {number // 2}"
     ]
 
 

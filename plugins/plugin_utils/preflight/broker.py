@@ -15,7 +15,10 @@ from ..supported import REFUSED, support
 from .derivatives import base_distribution
 
 SERVER = "rabbitmq-server"
-REBUILD = "./inv rebuild   # keeps the old data aside: exports, waits for empty queues, builds anew, imports"
+REBUILD = (
+    "./inv rebuild   # exports the definitions, waits for empty queues, moves the old data aside, "
+    "reinstalls and imports"
+)
 # For a broker whose old package is gone, so that nothing can export its definitions.
 REBUILD_WITHOUT_EXPORT = (
     "./inv rebuild --without-export   # or --definitions FILE with an earlier export (.state/*/backup); "

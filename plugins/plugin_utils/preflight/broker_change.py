@@ -51,9 +51,13 @@ def limits(seen: HostFacts, stack: StackVariables, groups: Sequence[str]) -> lis
 
 def judge_tasks_left(seen: HostFacts, stack: StackVariables, host: str) -> Iterator[Fault]:
     """A fault for each broker that tasks wait in, and that the inventory no longer wants."""
-    now = "the stack has another broker" if _is_managed(stack) else f"`stack_broker` is `{kind_of(stack)}`"
+    now = (
+        "the stack now uses a different broker"
+        if _is_managed(stack)
+        else f"`stack_broker` is `{kind_of(stack)}`"
+    )
     for other, counts in seen["tasks_left"].items():
         listed = ", ".join(f"{name} {count}" for name, count in counts.items())
         broker = f"{BROKERS[other]['name']} on host {host}"
         message = f"{now}, and {sum(counts.values())} tasks wait in {broker}: {listed}"
-        yield Fault(message, "./inv down --drain 300   # the workers end them first; then ./inv up")
+        yield Fault(message, "./inv down --drain 300   # lets the workers finish them first; then ./inv up")

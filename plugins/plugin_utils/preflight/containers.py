@@ -43,7 +43,7 @@ def judge_engine(engine: Engine, system: System, host: str) -> Iterator[Fault]:
     # A build from source calls itself `dev`.
     if not engine["compose"] or () < numbers(engine["compose"]) < COMPOSE:
         version = f"has compose {engine['compose']}" if engine["compose"] else "has no `docker compose`"
-        message = f"Docker on host {host} {version}, and the stack needs 2.20 or later"
+        message = f"Docker on host {host} {version}, but the stack needs 2.20 or later"
         yield Fault(message, compose_from(system))
 
 
@@ -90,7 +90,10 @@ def compose_from(system: System) -> str:
 NOT_IN_CONTAINERS = {
     "source": ("a stack in containers builds an image of its source", "give `{name}` a path: {where}"),
     "venv": ("a stack in containers builds the environment into the image", "leave `{name}` empty"),
-    "python": ("an image has no interpreter of this machine", 'write a version, as `{name}: "3.12"`'),
+    "python": (
+        "an image cannot use a Python interpreter of this machine",
+        'write a version, as `{name}: "3.12"`',
+    ),
 }
 
 
@@ -156,7 +159,7 @@ def judge_cluster(services: Iterable[str], nodes: int) -> list[Fault]:
     present = "one broker" if brokers == 1 else f"a cluster of {brokers} brokers"
     return [
         Fault(
-            f"`stack_broker_nodes` is {nodes}, and this stack has {present}, which has its data",
+            f"`stack_broker_nodes` is {nodes}, but this stack already keeps its data in {present}",
             "./inv backup && ./inv destroy && ./inv up --on compose && ./inv restore",
         )
     ]
@@ -206,4 +209,4 @@ def _other_number(port: WantedPort, taken: set[int]) -> str:
     """A hint with a free port number, which this stack does not use for another service either."""
     start = port.number + (10000 if port.number < 50000 else 1)
     other = next(number for number in range(start, start + len(taken) + 1) if number not in taken)
-    return f"give `{port.variable}` another number, {other} say"
+    return f"give `{port.variable}` another number, such as {other}"

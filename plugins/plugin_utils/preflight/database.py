@@ -26,20 +26,24 @@ def _fault(app: App, runs_on: str) -> Fault | None:
     try:
         address = Address.of(app["database_url"])
     except ValueError:
-        message = f"`{variable}` is no valid address: its port is no number, or its password is not quoted"
+        message = (
+            f"`{variable}` is not a valid URL: its port is not a number, or its password is not "
+            "percent-encoded"
+        )
         return Fault(message, "write `/`, `?`, `#` and `[` in a password as %2F, %3F, %23 and %5B")
     hosts = [host for host, _ in address.places]
     if address.kind in PORTS and not any(hosts) and not address.name:
         example = f"{app['database_url'].partition('://')[0]}://shop:PASSWORD@127.0.0.1/shop"
-        message = f"`{variable}` names no database yet: the application needs one, and Rabbitry sets none up"
+        message = (
+            f"`{variable}` names no database yet: the application needs one, and Rabbitry does not set up "
+            "databases"
+        )
         return Fault(message, f"write its address, as `{example}`; {PAGE}")
     if address.kind in PORTS and runs_on == "compose" and all(host in LOOPBACK for host in hosts):
         message = (
-            f"`{variable}` leads to `{hosts[0] or 'a socket'}`, which in a container is the container itself"
+            f"`{variable}` points to `{hosts[0] or 'a socket'}`, which in a container is the container itself"
         )
-        return Fault(
-            message, "write an address of this machine in its network, on which the database listens"
-        )
+        return Fault(message, "write a network address of this machine on which the database listens")
     return None
 
 
@@ -54,10 +58,10 @@ def of_developer(app: App, entries: Iterable[Entry]) -> Iterator[str]:
         found = dotenv_databases.names(values, with_hosts=not has_database)
         if left := [variable for variable in found if variable not in given]:
             yield (
-                f"the server gets your `{name}`, which names a database in {some(left)}: "
-                "code that reads it there uses that database\n"
-                f"hint: give {left[0]} the server's value in `{variable_of(app, 'environment')}`; "
-                f"or do not send the file: `{variable_of(app, 'exclude')}: [{name}]`"
+                f"your `{name}` is deployed too, and names a database in {some(left)}: code that reads the "
+                f"file on the server will use that database\nhint: give {left[0]} the server's value in "
+                f"`{variable_of(app, 'environment')}`; or do not send the file: "
+                f"`{variable_of(app, 'exclude')}: [{name}]`"
             )
 
 

@@ -76,9 +76,11 @@ def judge(seen: HostFacts, host: str, now: str, application: str, apps: Sequence
     source has changed; `now` is the host's digest by the current inventory.
     """
     if not seen["seal"]:
-        message = f"no run of `up` was completed on host {host}, so nothing can be deployed there"
+        message = f"`up` has never completed on host {host}, so nothing can be deployed there"
         if seen["run"]:
-            message = f"the last `{seen['run']['verb']}` did not finish on host {host}, so `up` comes first"
+            message = (
+                f"the last `{seen['run']['verb']}` did not finish on host {host}, so `up` must run first"
+            )
         yield Fault(message, "./inv up")
         return
     deployed = next((app for app in apps if app["label"] == application), None)

@@ -112,9 +112,7 @@ def judge_limits(seen: HostFacts, limited: Iterable[tuple[str, str]], host: str)
     if seen["limits_memory"]:
         return
     supervisor = seen["supervisor"]
-    why = (
-        "its control groups have no memory controller" if supervisor == "systemd" else f"it has {supervisor}"
-    )
+    why = "its cgroups have no memory controller" if supervisor == "systemd" else f"it has {supervisor}"
     for kind, own_name in limited:
         name = f"the {kind} `{own_name}`"
         instead = "; `max_memory_per_child` works everywhere" if kind == "worker" else ""

@@ -62,8 +62,8 @@ def refuse_contained(stack: StackVariables) -> list[Fault]:
     if mode(stack) == "off" or stack["stack_runs_on"] != "compose":
         return []
     message = (
-        f"`stack_tls` is `{mode(stack)}`, but a stack in containers talks within this machine, without TLS: "
-        "clients elsewhere need a TLS proxy, or a stack on hosts"
+        f"`stack_tls` is `{mode(stack)}`, but a stack in containers communicates only within this machine, "
+        "without TLS: clients elsewhere need a TLS proxy, or a stack on hosts"
     )
     return [Fault(message, 'write `stack_tls: "off"` in your group_vars, or: ./inv up --on hosts')]
 
@@ -91,7 +91,7 @@ def judge_plain(seen: HostFacts, stack: StackVariables, host: str) -> list[Fault
         Fault(
             f"`stack_tls` is `only`, but port {port} of host {host} still has clients without TLS: "
             + ", ".join(addresses),
-            f"sudo ss -tnp 'sport = :{port}'   # on {host}; give them the port with TLS, or end them",
+            f"sudo ss -tnp 'sport = :{port}'   # on {host}; give them the port with TLS, or stop them",
         )
         for port, addresses in sorted(others.items())
     ]
@@ -109,7 +109,7 @@ def judge_nodes(seen: HostFacts, stack: StackVariables, host: str, brokers: Sequ
         return []
     message = (
         f"`stack_cluster_tls` is `{str(wanted).lower()}`, but the RabbitMQ of host {host} runs "
-        f"{'with' if found else 'without'} it, and cannot talk to a node that differs"
+        f"{'with' if found else 'without'} it, and cannot connect to a node with the other setting"
     )
     return [Fault(message, "./inv down && ./inv up   # the cluster has to stop as a whole")]
 
@@ -123,7 +123,7 @@ def plain_text_notes(stack: StackVariables, groups: Groups, host: str) -> list[s
     if stack["stack_tls"] != "" or servers[:1] != [host] or not others:
         return []
     return [
-        "passwords and tasks travel between the hosts in clear\n"
+        "passwords and tasks travel between the hosts unencrypted\n"
         "hint: write `stack_tls: both`, run ./inv up, and "
         'write `stack_tls: only`; or write `stack_tls: "off"` if only this stack uses the network'
     ]

@@ -50,7 +50,10 @@ def judge_foreign_servers(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault],
             what = f"{held.message}, a {server['title']} that this stack did not set up"
             variables = " and ".join(f"`{port.variable}`" for port in ports if port.variable)
             choices = [
-                Choice(f"run the stack's own beside it: give {variables} another number in your group_vars"),
+                Choice(
+                    f"run the stack's own server next to it: give {variables} another number in your "
+                    "group_vars"
+                ),
                 Choice("take it out of service, with all that it holds", freeing_command(holder)),
             ]
         else:
@@ -116,8 +119,8 @@ def _holdings(server: ForeignServer) -> tuple[str, ...]:
         more = contents["more_vhosts"]
         return (*lines, *([f"and {counted(more, 'more virtual host')}"] if more else []))
     if not contents["addresses"]:
-        return ("it answers at no port, so what it holds was not counted",)
-    return ("what it holds was not counted, since that takes a login",)
+        return ("it does not answer on any port, so its contents were not counted",)
+    return ("its contents were not counted, since that needs a login",)
 
 
 def _use(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> list[Choice]:
@@ -215,8 +218,8 @@ def _out_of_service(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> C
         steps.append("brew uninstall valkey")
     lost = "messages and users" if server["server"] == "rabbitmq" else "keys"
     text = (
-        f"take it out of service: its clients lose it, and its {lost} stay only in files named *{suffix}. "
-        "To move without losing a task, see docs/moving.md"
+        f"take it out of service: its clients can no longer use it, and its {lost} remain only in files "
+        f"named *{suffix}. To move without losing a task, see docs/moving.md"
     )
     return Choice(text, _on_host(" && ".join(filter(None, steps)), wanted))
 

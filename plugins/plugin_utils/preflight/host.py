@@ -24,8 +24,8 @@ from .python import judge_python
 from .wanted import Wanted
 
 LOSS = (
-    "New records do not know what the host had before the first `up`, so `destroy` then leaves the packages, "
-    "accounts and files that are there now."
+    "New records cannot tell what the host had before the first `up`, so `destroy` will not remove the "
+    "packages, accounts and files that exist now."
 )
 
 
@@ -47,7 +47,7 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     """
     # Without its ledger our own servers would be reported as foreign ones.
     if unreadable := [drift for drift in seen["drift"] if drift["kind"] == "ledger"]:
-        start = f"host {wanted.host}: the ledger cannot be read"
+        start = f"host {wanted.host}: the install manifest cannot be read"
         return [Fault(f"{start}: {drift['why']}", f"sudo ls -la {drift['name']}") for drift in unreadable], []
     faults, notes = system.judge_system(seen, wanted.host)
     if not faults:
@@ -86,7 +86,7 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
     faults += disk_and_memory.judge_limits(seen, wanted.limited, wanted.host)
     faults += [
         Fault(
-            f"host {wanted.host} has {seen['supervisor']}, and no unit for the `unit_options` of `{name}`",
+            f"host {wanted.host} has {seen['supervisor']}, but the `unit_options` of `{name}` need systemd",
             f"remove `unit_options` from the {kind} `{name}`",
         )
         for kind, name in wanted.with_units
@@ -109,7 +109,7 @@ def judge_privileges(seen: HostFacts, wanted: Wanted) -> Iterator[Fault]:
     if is_mac(seen):
         yield from judge_account(seen, wanted.host)
     elif seen["uid"] != 0:
-        message = f"on host {wanted.host} the tasks run as `{seen['user']}`, not as root"
+        message = f"on host {wanted.host} Ansible runs as `{seen['user']}`, not as root"
         hint = f"write `ansible_become: true` for {wanted.host}, or run as root: sudo ./inv up"
         yield Fault(message, hint)
 
@@ -131,7 +131,7 @@ def judge_records(seen: HostFacts, wanted: Wanted, *, is_full: bool) -> tuple[li
     message = unrecorded.sentence(wanted.host, seen["unrecorded"], f"{layout_of(seen)['state']}/ledger")
     # `rebuild` runs all roles too, but deletes by the ledgers.
     if is_full and not wanted.rebuilds:
-        return [], [f"{message}; `--full` writes them anew. {LOSS}"]
+        return [], [f"{message}; `--full` recreates them. {LOSS}"]
     # The folder may be on a disk that is not mounted.
     back = "If a backup or an unmounted disk has that folder, put it back instead of following the hint."
     return [Fault(message, unrecorded.HINT, (back, LOSS))], []

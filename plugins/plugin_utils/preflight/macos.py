@@ -32,7 +32,7 @@ def package_and_data_directories(seen: HostFacts) -> tuple[str, str]:
 def judge_account(seen: HostFacts, host: str) -> Iterator[Fault]:
     """Yield a fault if tasks run as root on a Mac, because Homebrew runs only as the user who owns it."""
     if seen["uid"] == 0:
-        message = f"on host {host} the tasks run as root, and Homebrew refuses to run as root"
+        message = f"on host {host} Ansible runs as root, but Homebrew refuses to run as root"
         hint = f"./inv up   # without sudo; a Mac behind ssh: `ansible_become: false` for {host}"
         yield Fault(message, hint)
 
@@ -58,5 +58,5 @@ def judge_formulae(seen: HostFacts, host: str, groups: tuple[str, ...]) -> Itera
     # A Valkey that is in use has a fault of its own.
     is_used = any(server["package"] == "valkey" for server in seen["strangers"])
     if "backends" in groups and installed["valkey"] and not installed["redis-server"] and not is_used:
-        message = f"host {host} has the formula `valkey`, beside which Homebrew does not install `redis`"
+        message = f"host {host} has the formula `valkey`, which prevents Homebrew from installing `redis`"
         yield Fault(message, "brew services stop valkey; brew uninstall valkey   # its data stays")

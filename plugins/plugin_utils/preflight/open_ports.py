@@ -15,15 +15,16 @@ from . import encryption
 from .ports import is_loopback
 
 HINT = (
-    "let a firewall admit only the stack's hosts and clients; "
-    "docs/reference/ports.md says who needs which port"
+    "use a firewall to admit only the stack's hosts and clients; docs/reference/ports.md says who needs "
+    "which port"
 )
 # These two have no host's name, so that twenty hosts make one note.
-WATCHERS = "the watchers answer Prometheus on port {} beyond their hosts: {}"
+WATCHERS = "the watchers' metrics on port {} can be reached from other machines: {}"
 UNGUARDED = Fault(
-    "the stack keeps its open ports: those without a login listen at `stack_bind`, Flower's /metrics asks "
-    "for no password, and RabbitMQ 4 offers an anonymous login",
-    "write `stack_ports: guarded`, at which ./inv up restarts RabbitMQ and Flower, or `stack_ports: open`",
+    "the stack's ports are still unrestricted: ports without a login listen on `stack_bind`, Flower's "
+    "/metrics asks for no password, and RabbitMQ 4 offers an anonymous login",
+    "write `stack_ports: guarded` (./inv up then restarts RabbitMQ and Flower), or `stack_ports: open` to "
+    "keep them so",
 )
 
 
@@ -128,7 +129,7 @@ def check_default_logins(
     """
     if not stack["stack_default_logins"]:
         return
-    rule = "`stack_default_logins` lets in clients without a secret, so it needs"
+    rule = "`stack_default_logins` lets in clients without a secret password, so it needs"
     hint = "./inv up --no-default-logins"
     if len(hosts := stack_hosts(groups)) > 1:
         # One fault is enough for all hosts.

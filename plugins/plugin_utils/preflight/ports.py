@@ -90,13 +90,16 @@ def firewall_notes(manager: str, ports: Sequence[int], others: Sequence[str], ho
         f'sudo firewall-cmd --permanent --add-rich-rule="{rule}"; done; done; sudo firewall-cmd --reload'
     )
     who = (
-        "the stack's other hosts reach it only after this command, to whose list you can add clients"
+        "the stack's other hosts are blocked until you run this command; you can add clients to its list"
         if others
-        else "a client reaches it only after this command, with its name or address for CLIENT"
+        else (
+            "clients are blocked until you run this command, with the client's name or address in place of "
+            "CLIENT"
+        )
     )
     return [
-        f"Rabbitry does not configure firewalld on host {host}: where that runs, {who}\n"
-        f"hint: {command}   # on {host}"
+        f"Rabbitry does not configure firewalld on host {host}: if it is running, {who}\nhint: {command}   "
+        f"# on {host}"
     ]
 
 
@@ -126,17 +129,20 @@ def held_port_fault(listener: Listener, port: WantedPort, host: str) -> Fault:
         )
         holder = f"a process of the account `{listener['user']}`" + (f", {several}," if several else "")
     else:
-        shown = listener["program"] or "a program without a name"
+        shown = listener["program"] or "an unknown program"
         holder = f"{shown} (pid {listener['pid']}{', unit ' + listener['unit'] if listener['unit'] else ''})"
     message = f"port {port.number} on host {host}, needed for {port.purpose}, is held by {holder}"
     message += f" at {listener['address']}"
     if listener["user"] == "root" and listener["program"] in DAEMONS and not listener["unit"]:
         shown = f" (`{listener['command']}`)" if listener["command"] else ""
-        message += f"; root started it by hand{shown}, and the files that it writes become root's"
+        message += f"; root started it by hand{shown}, so the files that it writes belong to root"
         command += " && ./inv up"
     elif port.is_of_program:
         programs = port.variable.rpartition(" (")[0]
-        hint = f"if that is your site and it stays, write `{programs}: []` in your group_vars"
+        hint = (
+            f"if that is your own web server and you want to keep it, write `{programs}: []` in your "
+            "group_vars"
+        )
         return Fault(message, f"{hint}; or give `{port.variable}` another number")
     elif port.variable and (listener["unit"] or listener["program"] == "docker-proxy"):
         return Fault(message, f"give `{port.variable}` another number; or, if nothing uses that: {command}")

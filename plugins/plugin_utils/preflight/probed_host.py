@@ -167,7 +167,10 @@ class ProbedHost:
         ):
             features = ", ".join(permitted)
             unkept += [
-                Fault(f"for Celery before 5.7 and `status`, RabbitMQ is told to permit {features}", "")
+                Fault(
+                    f"RabbitMQ is configured to permit {features}, which Celery before 5.7 and `status` need",
+                    "",
+                )
             ]
         return [fault.as_dict() for fault in (*found, *unkept, *self._of_managed_servers()[1])]
 

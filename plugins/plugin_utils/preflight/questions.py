@@ -275,7 +275,7 @@ def reasons(seen: HostFacts, now: str, full: bool) -> list[str]:
     """Return why the roles must run on the host, a sentence each; [] if nothing changed since the last run.
     `seen` are its probed facts, `now` is the digest of this run's inputs, and `full` forces a run.
     """
-    why = ["a full run was asked for"] if full else []
+    why = ["a full run was requested"] if full else []
     if seen["run"]:
         why.append(f"the last `{seen['run']['verb']}` did not finish there")
     elif seen["seal"]:

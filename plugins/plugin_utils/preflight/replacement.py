@@ -109,8 +109,8 @@ class Replacement:
             return []
         return [
             Fault(
-                f"the new release on {self.host} lacks {paths(self._lost)}, which git ignores, and which "
-                f"{sender(self.running)} had sent",
+                f"the new release on {self.host} lacks {paths(self._lost)}, which git ignores; "
+                f"{sender(self.running)} had deployed that with the previous release",
                 "./inv rollback   # if the application needs that; secrets belong in a vault: docs/tls.md",
             )
         ]
@@ -137,7 +137,7 @@ class Replacement:
     def _hint(self, command: str) -> str:
         app = f" {self.name}" if self.name and command != "up" else ""
         anyway = f"./inv {command}{app} {ANY_COMMIT}"
-        anyway += "   # replaces the release all the same, as after a squash merge"
+        anyway += "   # replaces the release anyway, for example after a squash merge"
         if not self.source.tree or self.source.repository:
             return anyway
         git = f"git -C {shlex.quote(self.source.origin['source'])}"
@@ -190,9 +190,10 @@ def judge_hosts(work: Mapping[str, Work]) -> Iterator[Fault]:
         keeping = next(host for host, of_host in work.items() if label in of_host.get("kept", ()))
         if others := [host for host, of_host in work.items() if label in of_host.get("replaced", ())]:
             yield Fault(
-                f"{', '.join(others)} would get other code of `{label}` than {keeping}, which runs a commit "
-                "that is not in the source's history",
-                f"git pull   # and try again; or:\n./inv up {ANY_COMMIT}   # gives the source to all hosts",
+                f"{', '.join(others)} would get different code for `{label}` than {keeping}, which runs a "
+                "commit that is not in the source's history",
+                f"git pull   # and try again; or:\n./inv up {ANY_COMMIT}   # installs your source on all "
+                "hosts",
                 kind="other_commit",
             )
 

@@ -93,7 +93,7 @@ def judge(access: HostAccess, text: str) -> tuple[str, Fault | None]:
         verbs = ["edit"] if is_encrypted else ["encrypt", "edit"] if path.exists() else ["create"]
         vault = " && ".join(f".venv/bin/ansible-vault {verb} {shlex.quote(str(path))}" for verb in verbs)
         hint = f"{vault}   # ansible_become_password: …"
-        return PASSWORD, Fault(f"{method} on {host} wants the password of {who}", hint)
+        return PASSWORD, Fault(f"{method} on {host} needs the password of {who}", hint)
     if f"Incorrect {method} password" in text:
         which = "in `ansible_become_password`" if access.given else "that was given"
         message = f"{method} on {host} does not accept the password {which} for {who}"

@@ -42,7 +42,7 @@ def _judge_release(seen: HostFacts, host: str) -> tuple[list[Fault], list[str]]:
     if row["state"] == TESTED and not is_derived:
         return [], []
     if row["state"] in (TESTED, EXPECTED):
-        return [], [f"{has}, on which the stack is expected to work and was not yet run"]
+        return [], [f"{has}, on which the stack is expected to work but has not been tested"]
     if row["state"] != REFUSED:
         return [], [f"{has}, an unknown release: the stack may not work on it"]
     why = f" ({row['note']})" if row["note"] else ""
@@ -50,7 +50,8 @@ def _judge_release(seen: HostFacts, host: str) -> tuple[list[Fault], list[str]]:
     if row.get("from") == OLDER and seen["seal"]:
         # The stack was set up when the system was still supported.
         return [], [
-            f"{message}\nhint: upgrade that system; docs/reference/supported-releases.md has the releases"
+            f"{message}\nhint: upgrade that system; docs/reference/supported-releases.md lists the "
+            "supported releases"
         ]
     return [Fault(message, "sw_vers" if name == "macOS" else "cat /etc/os-release")], []
 
@@ -129,7 +130,9 @@ def judge_broker_source(system: System, host: str, vendor: bool) -> Iterator[Fau
     if takes_erlang and processor not in AMD64:
         message = f"RabbitMQ's vendor has Erlang for x86_64 only, and host {host} is {processor}"
         way = "write `stack_rabbitmq_source: distribution`"
-        yield Fault(message, "cat /etc/os-release   # it has no RabbitMQ of its own" if vendors_only else way)
+        yield Fault(
+            message, "cat /etc/os-release   # this system has no RabbitMQ package" if vendors_only else way
+        )
     elif vendors_only and not vendor:
         message = f"host {host} has {system['name']}, and neither its repositories nor EPEL have RabbitMQ"
         yield Fault(message, "write `stack_rabbitmq_source: vendor` and `stack_rabbitmq_vendor_url`")

@@ -102,8 +102,8 @@ FORMS = {
         lambda value: printable(value, 512) and value.isascii(),
     ),
     "queue": Form(
-        "a text without blanks, `,`, `*` and `#`, at most 200 bytes, "
-        "beginning neither with `amq.` nor `celery_delayed_`",
+        "a string without spaces, `,`, `*` and `#`, at most 200 bytes, beginning neither with `amq.` nor "
+        "`celery_delayed_`",
         lambda value: (
             printable(value, 200) and re.fullmatch(r"(?!amq\.|celery_delayed_)[^\s,*#]+", value) is not None
         ),
@@ -124,8 +124,8 @@ FORMS = {
     "module name": Form(
         "a dotted Python module such as `shop.settings`", pattern(r"[A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*")
     ),
-    "command": Form("a list of words, or a text with balanced quotes; not empty", is_command),
-    "autoscale": Form("two numbers such as `8,2`, the most first", pattern(r"\d+\s*,\s*\d+")),
+    "command": Form("a list of words, or a string with balanced quotes; not empty", is_command),
+    "autoscale": Form("two numbers such as `8,2`, the maximum first", pattern(r"\d+\s*,\s*\d+")),
     "address": Form("an IP address or a host name", is_address),
     "absolute path": Form("an absolute path", pattern(r"/[^\0\n]*")),
     "directory": Form('an absolute path, or `{path: /srv/shop/media, mode: "0750"}`', is_directory),

@@ -14,7 +14,7 @@ from .forms import FORMS
 from .written import spellings, written
 
 MODEL = "inventory/group_vars/all/stack.yml"
-NOTHING = "has nothing behind it"
+NOTHING = "has no value"
 NOT_DECIMAL = re.compile(r"[-+]?(?:0[\dxb]|\d+:)")
 TRUE = {"yes", "on", "true", "1", "y", "t"}
 FALSE = {"no", "off", "false", "0", "n", "f"}
@@ -101,7 +101,7 @@ def read(name: str, value: Any, option: Option) -> tuple[Any, list[Fault]]:
     try:
         plain = convert(value, option)
         if option.type == "int" and any(map(NOT_DECIMAL.match, spellings(value, name.rpartition(".")[2]))):
-            raise ValueError(f"must be a whole number in digits, no zero first: YAML reads `{value}`")
+            raise ValueError(f"must be a whole number without a leading zero: YAML reads `{value}`")
     except ValueError as error:
         return None, [refuse(name, value, option, error)]
     if option.type == "list" and option.elements:
@@ -209,7 +209,7 @@ def refuse(name: str, value: Any, option: Option, reason: ValueError) -> Fault:
         hint = f'{before}"{given if given and not option.secret else "…"}"{after}, in quotes'
     if value is None and not is_entry:
         # What stands in an inventory counts, also when it is nothing.
-        hint = f"remove the line `{key}:`, and its default counts" + (
+        hint = f"remove the line `{key}:` to use the default" + (
             f"; or write `{key}: {option.example}`" if option.example else ""
         )
     return Fault(f"`{name}` {shown}{reason}{about}", hint)

@@ -118,9 +118,7 @@ WATCH = {
         example="true",
         more="By default it runs if a variable above needs it.",
     ),
-    "stack_watch_port": port_setting(
-        "the port on which the alerting service serves its metrics", WATCHER.number
-    ),
+    "stack_watch_port": port_setting("the port on which the watcher serves its metrics", WATCHER.number),
 }
 
 BACKUPS = {

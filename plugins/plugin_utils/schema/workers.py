@@ -227,7 +227,7 @@ WORKERS = {
         scope="shared",
         in_role="internal",
         change="deploy",
-        more="If the release is taken back, one command sends them again.",
+        more="If the release is rolled back, one command sends them again.",
     ),
     "stack_longest_task": Setting(
         "how many seconds a stopping worker waits for its tasks; if you set a value other than 0, it is "

@@ -57,7 +57,7 @@ ROLE = {
 }
 # Uncommitted paths that a release records.
 MOST_UNCOMMITTED = 100
-FROM_FOLDER = "write the folder of the project, with its lock, instead of the archive"
+FROM_FOLDER = "write the folder of the project, with its lock file, instead of the archive"
 # {decision: key of an application in the stack's model}.
 KEYS = {name: name for name in ROLE} | {"django": "django_settings"}
 

@@ -93,7 +93,7 @@ def run(
             check=False,
         )
     except subprocess.TimeoutExpired as error:
-        raise CommandError(f"`{name}` did not end within {DEADLINE} s") from error
+        raise CommandError(f"`{name}` did not finish within {DEADLINE} s") from error
     except OSError as error:
         raise CommandError(f"`{command[0]}` cannot be run: {error.strerror}") from error
     if result.returncode:

@@ -17,7 +17,7 @@ from .requirement_files import Reader
 def added(packages: Packages, names: Sequence[str], root: Path | None, tools: Tools) -> Packages:
     """Return `packages` within the constraints of the files `names` below `root`. Raises ProjectError."""
     if root is None:
-        raise ProjectError("the source is no folder", "write `-c FILE` into its requirements file instead")
+        raise ProjectError("the source is not a folder", "write `-c FILE` into its requirements file instead")
     reader = Reader(root, project_folder.above(root)[-1], tools)
     for name in names:
         try:
@@ -28,7 +28,8 @@ def added(packages: Packages, names: Sequence[str], root: Path | None, tools: To
     if packages.lock:
         if other := [name for name, version in packages.pins.items() if limits.get(name, version) != version]:
             raise ProjectError(
-                f"`{packages.origin}` has another version of `{other[0]}`", "make the two agree"
+                f"`{packages.origin}` has another version of `{other[0]}`",
+                "use the same version in both files",
             )
         return packages
     wanted = requirements.joined(reader.pinned(requirements.lines(packages.wanted), is_lock=False))

@@ -51,7 +51,7 @@ class UnknownPartError(ProjectError):
         hint = f"write one of {', '.join(names)}" if names else "leave it empty"
         super().__init__(
             f"the project has no {NOUNS[part.kind]} `{part.name}`",
-            f"`{part.name}` is one of its {other.kind}: name it in the variable for these" if other else hint,
+            f"`{part.name}` is one of its {other.kind}: list it in the variable for those" if other else hint,
         )
         self.kind = part.kind
 

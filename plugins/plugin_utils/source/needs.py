@@ -49,16 +49,20 @@ def fault(need: Need, source: str) -> Fault:
     if kind == "file":
         pattern = os.path.relpath(need.get("ignored") or name, source or ".")
         return Fault(
-            f"{uses} `{name}`, which git ignores, so that no release has it",
-            f'add `"!/{pattern}"` to `stack_app_exclude`, or make it by `stack_app_build_commands`',
+            f"{uses} `{name}`, which git ignores, so it is not deployed",
+            f'add `"!/{pattern}"` to `stack_app_exclude`, or generate it with `stack_app_build_commands`',
         )
     if name.endswith(f":{REDIS_PORT}"):
-        remedy = 'let the code take it from a variable, and set that to "{{ stack_app_redis_url }}"'
-        return Fault(f"{uses} the fixed address `{name}`, and a server's Redis has a password", remedy)
+        remedy = (
+            'make the code read it from an environment variable, and set that to "{{ stack_app_redis_url }}"'
+        )
+        return Fault(f"{uses} the fixed address `{name}`, but Redis on a server needs a password", remedy)
     what = f"{uses} the {kind} `{name}` of the developer's machine"
     if variable := need.get("variable"):
         return Fault(what, f"give {variable} the server's value in `stack_app_environment`")
-    return Fault(what, "let the code take it from a variable, and set that in `stack_app_environment`")
+    return Fault(
+        what, "make the code read it from an environment variable, and set that in `stack_app_environment`"
+    )
 
 
 def to_look_for(app: App) -> list[str]:
@@ -80,7 +84,7 @@ def still_open(
             said = fault(need, folder)
             lacking = f", which host {host} lacks" if need["kind"] == "program" else ""
             is_unknown = need["kind"] == "program" and "package" not in need
-            also = "unless that has the program's name, also" if is_unknown else "or"
+            also = "unless the package has the same name as the program, also" if is_unknown else "or"
             hint = f"{said.hint}; {also} delete its line in {Path(inventory).name}"
             file = _to_edit(need, source, top) if top else inventory
             yield need, Fault(said.message + lacking, f"{editing(file)}   # {hint}")

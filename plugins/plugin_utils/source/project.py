@@ -82,7 +82,9 @@ class Project:
             listed = " and ".join(f"`{name}`" for name in locks)
             raise ProjectError(f"it has {listed}: one of them is out of date", f"git rm {locks[-1]}")
         if unsupported and not supported:
-            raise ProjectError(f"its `{unsupported[0]}` is not a supported lock", FOREIGN[unsupported[0]])
+            raise ProjectError(
+                f"its `{unsupported[0]}` is not a supported lock file", FOREIGN[unsupported[0]]
+            )
         return supported[0] if supported else ""
 
 

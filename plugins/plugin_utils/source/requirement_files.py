@@ -200,7 +200,7 @@ class Reader:
     def _check(self, path: Path, line: Line, origin: str) -> None:
         if not path.is_relative_to(self.top):
             raise ProjectError(
-                f"`{origin}` has the line `{line.text}`, which leads out of the source, to `{path}`",
+                f"`{origin}` has the line `{line.text}`, which points outside the source folder, to `{path}`",
                 "put it into the project, or name the package by its version or `git+https://…@ref`",
             )
         if not path.exists():

@@ -22,11 +22,12 @@ def warnings(app: App, source: Application) -> Iterator[str]:
         found = development_values.of_dotenv(source.tree / name, left) if source.tree else {}
         if known := [f"{key} (as in {file})" for key, file in found.items() if file]:
             yield (
-                f"the server gets your `{name}`, with secrets that all who read the project know: "
+                f"your `{name}` is deployed too, with secrets that anyone who can read the project knows: "
                 f"{', '.join(known)}\nhint: give each a new value in `{variable}`"
             )
         if modes := [f"{key}={values[key].strip()}" for key, file in found.items() if not file]:
             yield (
-                f"the server gets your `{name}`, with values for development: {', '.join(modes)}\n"
-                f"hint: give each the server's value in `{variable}`, even if it is the same"
+                f"your `{name}` is deployed too, with values meant for development: "
+                f"{', '.join(modes)}\nhint: give each the server's value in `{variable}`, even if it is the "
+                "same"
             )

@@ -38,7 +38,8 @@ def decoded(content: bytes, name: str) -> str:
     except UnicodeDecodeError as error:
         if mark:
             raise ProjectError(
-                f"`{name}` begins like {error.encoding} but is not encoded so", f"file {name}"
+                f"`{name}` has the byte order mark of {error.encoding}, but is not valid in that encoding",
+                f"file {name}",
             ) from error
         text = content.decode("cp1252", errors="replace")
     if "\0" in text:

@@ -9,7 +9,9 @@ NEWEST, OLDER = (
     f"rabbitmq:{pin(name).release}-management" for name in ("rabbitmq-image", "rabbitmq-older-image")
 )
 # RabbitMQ cannot go back, and needs care to go forward, so a broker's data stays with its image.
-REPLACE = "./inv backup && ./inv destroy && ./inv up && ./inv restore   # waiting tasks are in no backup"
+REPLACE = (
+    "./inv backup && ./inv destroy && ./inv up && ./inv restore   # a backup does not contain waiting tasks"
+)
 
 
 def release(image: str) -> str:

@@ -45,9 +45,9 @@ BROKERS: dict[str, BrokerTraits] = {
         "service": "redis-server",
         "group": "backends",
         "unpromised": (
-            "Redis carries the tasks: it keeps none that a worker refused for good, those of a killed worker "
-            "wait for the visibility timeout, a crash or a restart of Redis can cost the task that a worker "
-            "is receiving, and a power failure the last second (docs/reference/redis-as-broker.md)"
+            "Redis is the broker: it does not keep rejected tasks, and a killed worker's tasks wait for "
+            "the visibility timeout. If Redis crashes or restarts, a task that a worker is receiving can "
+            "be lost; a power failure can lose the last second of tasks (docs/reference/redis-as-broker.md)"
         ),
     },
 }

@@ -100,7 +100,10 @@ def python_fault(pins: Mapping[str, str], python: str, origin: str) -> Fault | N
     celery = pins.get("celery", "")
     if not OLDEST <= numbers(celery) < (5, 3) or numbers(python) < TOO_NEW:
         return None
-    message = f"`{origin}` pins celery {celery}, which does not run on Python {python}: 3.11 is its newest"
+    message = (
+        f"`{origin}` pins celery {celery}, which does not run on Python {python}: it supports Python 3.11 "
+        "at most"
+    )
     return Fault(message, 'pin celery==5.3.6 there, or write `stack_app_python: "3.11"`')
 
 

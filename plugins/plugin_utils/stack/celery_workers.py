@@ -132,7 +132,7 @@ def faults(worker: Worker) -> list[str]:
         (not worker.get("queues"), "consumes no queue"),
         (
             bool(autoscale) and not AUTOSCALE.fullmatch(str(autoscale)),
-            f'autoscale `{autoscale}` is not `most,fewest`, as "8,2"',
+            f'autoscale `{autoscale}` is not `maximum,minimum`, such as "8,2"',
         ),
         (
             not is_size(worker.get("memory_limit") or 0),
@@ -153,15 +153,20 @@ def misfits(worker: Worker, longest_task: int | None) -> Iterator[Fault]:
     name, pool = worker.get("name") or "?", worker.get("pool") or "prefork"
     for option, pools in POOLS_WITH.items():
         if worker.get(option) and pool not in pools:
-            message = f"the worker `{name}` has `{option}`, which the pool `{pool}` does not honour"
+            message = f"the worker `{name}` has `{option}`, which the pool `{pool}` does not support"
             yield Fault(message, f"remove `{option}` from the worker `{name}`, or write `pool: {pools[0]}`")
     if worker.get("autoscale"):
         most, fewest = parse_autoscale(worker["autoscale"])
         if worker.get("concurrency"):
-            message = f"the worker `{name}` has both `concurrency` and `autoscale`, and Celery heeds one"
+            message = (
+                f"the worker `{name}` has both `concurrency` and `autoscale`, but Celery uses only one of "
+                "them"
+            )
             yield Fault(message, f"remove `concurrency` or `autoscale` from the worker `{name}`")
         if most < fewest or most < 1:
-            message = f"the worker `{name}` scales from {fewest} to {most} processes: the most comes first"
+            message = (
+                f"the worker `{name}` scales from {fewest} to {most} processes: the maximum must come first"
+            )
             yield Fault(message, f'write `autoscale: "{max(most, fewest, 1)},{min(most, fewest)}"`')
     yield from _further_faults(worker)
     hard, soft = worker.get("time_limit") or 0, worker.get("soft_time_limit") or 0
@@ -179,7 +184,7 @@ def _further_faults(worker: Worker) -> Iterator[Fault]:
     """Yield a fault for each of a worker's `arguments` and `unit_options` that cannot be used."""
     name, words = worker.get("name") or "?", worker.get("arguments") or []
     if isinstance(words, str):
-        message = f"the worker `{name}` has `arguments` as one text, not as a list"
+        message = f"the worker `{name}` has `arguments` as a string, not as a list"
         yield Fault(message, f"write `arguments: {words.split()}`")
         words = []
     for word in map(str, words):

@@ -97,7 +97,7 @@ def _node(url: str, schemes: Mapping[str, int]) -> Server:
     if not parts.hostname:
         raise ValueError("names no host")
     if parts.fragment or "@" in parts.path + parts.query:
-        raise ValueError(f"has a part behind `?`, `#` or `@` that is no address: {ENCODED}")
+        raise ValueError(f"has an invalid part after `?`, `#` or `@`: {ENCODED}")
     return {
         **NONE,
         "hosts": [parts.hostname],
@@ -121,13 +121,17 @@ def _options(parts: SplitResult) -> Server:
             found["db"] = int(value)
         elif name not in (*CHECKS, "ssl_ca_certs") or not parts.scheme.startswith("redis"):
             # Its name is not shown: it may be a part of a password.
-            raise ValueError("has an option behind `?`, which belongs in the application's settings")
+            raise ValueError("has an option after `?`, which belongs in the application's settings")
         elif name == "ssl_ca_certs":
-            raise ValueError("has the option `ssl_ca_certs`: the file of the CA is `stack_managed_ca`")
+            raise ValueError(
+                "has the option `ssl_ca_certs`: name the CA's file in `stack_managed_ca` instead"
+            )
         elif value.lower() not in CHECKS[name]:
-            raise ValueError(f"has `{name}={value}`, but clients check certificates, by `stack_managed_ca`")
+            raise ValueError(
+                f"has `{name}={value}`, but clients always verify certificates, against `stack_managed_ca`"
+            )
         elif parts.scheme != "rediss":
-            raise ValueError(f"has the option `{name}`, and TLS needs `rediss://`")
+            raise ValueError(f"has the option `{name}`, but TLS needs `rediss://`")
     return found
 
 
@@ -140,8 +144,8 @@ def _vhost_or_database(parts: SplitResult) -> Server:
         return {"vhost": unquote(path) or "/"}
     if parts.scheme.startswith("redis"):
         if path and not path.isdecimal():
-            raise ValueError(f"ends with `/{path}`, which is no number of a database")
+            raise ValueError(f"ends with `/{path}`, which is not a database number")
         return {"db": int(path or 0)}
     if path not in ("", "api", "api/"):
-        raise ValueError(f"ends with `/{path}`: only the address of the server is wanted")
+        raise ValueError(f"ends with `/{path}`: give only the server's address")
     return {}

@@ -91,22 +91,23 @@ def vendor_fault(
         )
     page = PAGES.get(family, PAGES["Debian"])
     write = f"write `{prefix}_vendor_url: https://…`   # RabbitMQ's page {page} names its mirrors"
-    hint = f"{write}; a mirror of your company's serves as well"
+    hint = f"{write}; your company's own mirror works too"
     if not url:
-        return Fault(f"`{prefix}_vendor_url` is empty: nothing says where the vendor's packages are", hint)
+        return Fault(f"`{prefix}_vendor_url` is empty, so Rabbitry cannot find the vendor's packages", hint)
     place = urlsplit(url)
     if place.scheme not in ("http", "https", "file") or any(letter.isspace() for letter in url):
-        return Fault(f"`{prefix}_vendor_url` is `{url}`, which is no URL of a repository", hint)
+        return Fault(f"`{prefix}_vendor_url` is `{url}`, which is not a repository URL", hint)
     if place.username or place.password:
         where = "/etc/apt/auth.conf.d/rabbitmq.conf" if family != "RedHat" else "/etc/dnf/vars"
         return Fault(
-            f"`{prefix}_vendor_url` holds a login, which everybody could read in the sources of the host",
+            f"`{prefix}_vendor_url` contains credentials, which every user could read in the host's package "
+            "sources",
             f"sudo $EDITOR {where}   # and take the login out of the URL",
         )
     if mismatch := erlang_mismatch(version, erlang_version):
         names = f"`{prefix}_vendor_version` and `{prefix}_vendor_erlang_version`"
         return Fault(
-            f"{names} do not fit: {mismatch}", f"write `{prefix}_vendor_erlang_version` of that range"
+            f"{names} are not compatible: {mismatch}", f"write `{prefix}_vendor_erlang_version` of that range"
         )
     return None
 

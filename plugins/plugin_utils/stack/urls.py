@@ -84,7 +84,7 @@ def _quoted(part: str) -> str:
 
 def _address(host: str, port: int) -> str:
     if not host or any(character in host for character in "/@?#% "):
-        raise ValueError(f"host `{host}` cannot stand in a URL")
+        raise ValueError(f"host `{host}` cannot be used in a URL")
     if not 1 <= int(port) <= 65535:
         raise ValueError(f"port `{port}` of host `{host}` is not between 1 and 65535")
     return f"[{host}]:{int(port)}" if ":" in host else f"{host}:{int(port)}"

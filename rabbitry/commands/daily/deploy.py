@@ -40,7 +40,7 @@ NOT_PROVEN = Fault(
 )
 UNFINISHED = Fault(
     "the deployment was interrupted during long tasks, and some services still have the old release",
-    "./inv deploy   # finishes it; when these tasks have ended, `./inv rollback` takes it back",
+    "./inv deploy   # finishes it; when these tasks have finished, `./inv rollback` rolls it back",
 )
 
 
@@ -115,7 +115,7 @@ class _Attempt:
             if is_interrupted and releases.has_temporary_worker(self.environment, self.stack):
                 raise StackError.of([UNFINISHED, *self.progress.faults], error.exit_code) from error
             if is_interrupted:
-                report.note("interrupted: hosts with the new release get the one before again")
+                report.note("interrupted: hosts that already have the new release are being rolled back")
             back = way_back.WayBack(self.environment, self.stack, self.run, self.progress)
             faults = failed_deploy.roll_back(
                 back, [*error.faults, *_overdue(self.judged)], verbose=self.verbose
@@ -229,8 +229,8 @@ def _overdue(judged: Mapping[str, Judged]) -> list[Fault]:
     """
     return [
         Fault(
-            f"`{task}` has not ended, long after its usual time, in {runs['overdue']:,} of {begun:,} runs",
-            "./inv deploy --despite-failures   # keeps such a release",
+            f"`{task}` is still running long after its usual time in {runs['overdue']:,} of {begun:,} runs",
+            "./inv deploy --despite-failures   # deploys it anyway",
         )
         for task, runs in judged.items()
         if 2 * runs["overdue"] > (begun := runs["ended"] + runs["running"])

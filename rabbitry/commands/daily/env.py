@@ -50,7 +50,7 @@ def env(environment: Environment, app: str = "", format: str = "sh", as_json: bo
         write = formats.fish if format == "fish" else formats.sh
         report.foreign("\n".join(write(given, filter(str.isidentifier, stale))))
     for host, command in connect.tunnel_commands(environment, stack):
-        report.note(f"From here the URLs of {host} work while this runs:\n  {command}")
+        report.note(f"To use the URLs of {host} from this machine, keep this tunnel open:\n  {command}")
 
 
 def _close_to_others() -> None:

@@ -41,7 +41,7 @@ def rollback(
     if faults:
         raise StackError.of(faults)
     if not pairs:
-        report.line(f"every host has release {to} in use already")
+        report.line(f"every host already runs release {to}")
         return
     with report.progress() as progress:
         back = WayBack(environment, stack, new_run(), progress)
@@ -57,7 +57,9 @@ def rollback(
     for line in releases.ignored_changes(before, after):
         report.foreign(terminal_text.one_line(line))
     again = "./inv deploy"
-    report.line(f"\n`up` keeps this release until the source changes; {again} puts the source in use again.")
+    report.line(
+        f"\n`up` keeps this release until the source changes; {again} deploys the current source again."
+    )
     report.warnings(staying)
     programs.print_pages(pages)
     if progress.faults:

@@ -202,7 +202,7 @@ def _last(entry: Entry, outcome: EntryOutcome | None, now: float) -> tuple[str, 
     if entry.error or outcome is None:
         return when, "not sent" if entry.error else "-"
     if entry.has_not_ended(outcome.time, now):
-        return when, "not ended"
+        return when, "not finished"
     times = f" ({outcome.failures_in_a_row} times)" if outcome.failures_in_a_row > 1 else ""
     return when, outcome.state.lower() + times
 

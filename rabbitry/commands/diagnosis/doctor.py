@@ -53,7 +53,7 @@ def doctor(
 ) -> int:
     """Print the findings; 0 without findings, 1 with a fault, 2 when some checks were only not possible.
 
-    --slug, -s: check only for these problems; you can omit `--slug` itself
+    --slug, -s: check only for these problems, such as celery/worker_down; you can omit `--slug` itself
     --host, -h: check only this host
     --json, -j: print the findings as JSON
     --save, -a: also save the data that `doctor` has collected to this file, without passwords
@@ -126,7 +126,7 @@ def examine(collected: StackEvidence, chosen: Mapping[str, Check], host: str = "
 
 def _unreachable(host: str, faults: Sequence[Fault]) -> Finding:
     """Return the finding that reports a host as unreachable, with the first of its `faults`."""
-    fault = next((fault for fault in faults if fault.host == host), Fault(f"{host} gave no evidence"))
+    fault = next((fault for fault in faults if fault.host == host), Fault(f"{host} returned no data"))
     return judge.unreachable_finding(host, fault.message, fault.hint or "./inv status", fault.log)
 
 
@@ -197,7 +197,7 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
     faults = sum(not finding.blind for finding in findings)
     blind = len(findings) - faults
     words = [counted(faults, "fault")] if faults else []
-    words += [f"{blind} check{'s that were' if blind > 1 else ' that was'} not possible"] if blind else []
+    words += [f"{blind} check{'s' if blind > 1 else ''} that could not run"] if blind else []
     report.line(f"{' and '.join(words)}: {where}")
 
 

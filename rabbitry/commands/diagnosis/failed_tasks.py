@@ -30,7 +30,7 @@ TRACEBACKS = 3
 MOST_LINES = 50
 # RabbitMQ has these tasks among its dead letters, so workers do not keep them.
 DEAD = ("NotRegistered", "Reject", "ContentDisallowed", "NotATask")
-KEEP = "write `stack_keep_failed_arguments: true`; then: ./inv up   # keeps those that fail from then on"
+KEEP = "write `stack_keep_failed_arguments: true`; then: ./inv up   # saves tasks that fail from then on"
 
 
 def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_json: bool = False) -> int:
@@ -109,11 +109,11 @@ def _print_retrying(tasks: Sequence[Retried], now: float, *, several: bool) -> N
 
 def _outcome(run: Begun) -> str:
     if not run.why:
-        outcome = f"repeats: it began at least {run.starts:,} times"
+        outcome = f"repeats: it started at least {run.starts:,} times"
     elif run.starts:
-        outcome = f"began again, after {run.why}"
+        outcome = f"started again, after {run.why}"
     else:
-        outcome = f"lost: {run.why}" + ("; the broker delivers it again" if run.comes_again else "")
+        outcome = f"lost: {run.why}" + ("; the broker will deliver it again" if run.comes_again else "")
     return outcome + ("; revoked" if run.is_revoked else "")
 
 
@@ -127,7 +127,7 @@ def _print(groups: Sequence[Group], now: float, *, several: bool) -> None:
         )[columns]
         for group in groups
     ]
-    report.table(rows, ("application", "task", "exception", f"in {DAYS} days", "latest", "kept")[columns])
+    report.table(rows, ("application", "task", "exception", f"in {DAYS} days", "latest", "saved")[columns])
     _print_tracebacks(groups)
 
 
@@ -146,7 +146,7 @@ def _note_next_steps(groups: Sequence[Group], command: str, *, has_dead_letters:
         chosen = shlex.join([f"{groups[TRACEBACKS].task} {groups[TRACEBACKS].exception}"])
         lines.append(f"another traceback: {COMMAND} {chosen}")
     if any(group.kept for group in groups):
-        lines.append(f"to send the kept ones again: {command} --again")
+        lines.append(f"to send the saved tasks again: {command} --again")
     if has_dead_letters and any(group.exception in DEAD for group in groups):
         lines.append("unregistered and rejected tasks are dead letters: ./inv dead-letters")
     if lines:
@@ -170,7 +170,7 @@ def send_again(environment: Environment, wanted: Sequence[str], *, app: str = ""
         if not total:
             keeps = any(clients.stack.app.keep_failed_arguments for clients, _, _ in places)
             which = f" `{' '.join(wanted)}`" if wanted else ""
-            raise StackError(f"no failed task{which} is kept with its arguments", COMMAND if keeps else KEEP)
+            raise StackError(f"no failed task{which} is saved with its arguments", COMMAND if keeps else KEEP)
         owners = listed(clients.stack.app.name for clients, _, chosen in places if chosen)
         what = _tasks(total) + (f" of {owners}" if len(places) > 1 or app else "")
         if not yes and not report.confirm(f"Send {what} again?"):
@@ -183,7 +183,7 @@ def send_again(environment: Environment, wanted: Sequence[str], *, app: str = ""
                         tell(f"Sent again: {sent:,} of {total:,}")
         except Refused as error:
             raise StackError(
-                f"`{one.task}` ({one.id}) was not sent, and stays kept: {error}", command
+                f"`{one.task}` ({one.id}) was not sent, and is still saved: {error}", command
             ) from error
         finally:
             report.line(f"sent again: {sent:,} of {_tasks(total)}")

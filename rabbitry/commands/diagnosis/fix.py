@@ -50,7 +50,7 @@ def fix_one(
     if not (found := _findings_of(slug, collected, host)):
         report.line(f"{slug} is not found{f' on {host}' if host else ''}: nothing to fix")
         if entry.outside:
-            report.line("if a program outside the stack has printed its error:")
+            report.line("if a program outside the stack printed this error:")
             report.line(report.hint(entry.outside, "  "))
         return
     if by_hand := [
@@ -107,7 +107,7 @@ def fix_all(environment: Environment, *, host: str = "", check: bool = False, ye
             prove(environment, Stack.load(environment.stack), progress)
     left = findings if not check else [finding for finding in findings if not _is_safe(finding)]
     for finding in left:
-        report.line(f"left to you: {finding.slug} on {finding.host}: {finding.wrong}")
+        report.line(f"to fix by hand: {finding.slug} on {finding.host}: {finding.wrong}")
         report.line(report.hint(finding.command, "  "))
     if not findings and not done:
         report.line("nothing to fix")
@@ -287,10 +287,10 @@ def permissions(environment: Environment, check: bool, yes: bool) -> None:
         with report.progress() as progress:
             run = playbooks.run("permissions", environment, check=True, listen=progress.hear)
         shown = run.answers
-        is_needed = _show_restored(shown, "would be put right")
+        is_needed = _show_restored(shown, "would be fixed")
         if check:
             return
-        if is_needed and not report.confirm("Put all this right?"):
+        if is_needed and not report.confirm("Fix all of this?"):
             raise StackError("nothing was changed", "./inv fix permissions --yes")
     # The file also tells what a run has done before it failed.
     path = environment.state / RESTORED
@@ -300,7 +300,7 @@ def permissions(environment: Environment, check: bool, yes: bool) -> None:
             playbooks.run("permissions", environment, listen=progress.hear)
         finally:
             if path.exists():
-                _show_restored(json.loads(path.read_text(encoding="utf-8")), "put right", shown)
+                _show_restored(json.loads(path.read_text(encoding="utf-8")), "fixed", shown)
         prove(environment, Stack.load(environment.stack), progress)
 
 

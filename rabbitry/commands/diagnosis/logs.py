@@ -120,7 +120,7 @@ def moment(since: str, now: float) -> float:
     if re.fullmatch(r"\d{1,7}", since):
         # In tail and journalctl `-n` is the number of lines. Eight digits are a date.
         raise StackError(
-            f"`{since}` is no time: `-n` means `--since`, and `--lines` sets the number of lines",
+            f"`{since}` is not a time: `-n` means `--since`, and `--lines` sets the number of lines",
             f"./inv logs --lines {since}",
         )
     if ago := re.fullmatch(r"(\d+) ?([smhd])", since):
@@ -131,7 +131,7 @@ def moment(since: str, now: float) -> float:
         return datetime.fromisoformat(re.sub(r"(?<=[ T])(?=\d:)", "0", whole)).timestamp()
     except ValueError as error:
         raise StackError(
-            f"`{since}` is no time: it can be `10m`, `2h`, `3d`, `14:30` or `{today} 14:30`",
+            f"`{since}` is not a time: it can be `10m`, `2h`, `3d`, `14:30` or `{today} 14:30`",
             "./inv logs --since 10m",
         ) from error
 

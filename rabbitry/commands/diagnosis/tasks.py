@@ -264,10 +264,9 @@ def send_again(environment: Environment, ids: Sequence[str], *, app: str = "") -
         if lost := [identifier for identifier in ids if identifier not in {*letters, *ended, *kept}]:
             raise StackError.of(
                 Fault(
-                    f"nothing has the arguments of the task `{identifier}`: it is no dead letter, and"
-                    " there is no record of its end that has them (Celery writes"
-                    " them with `result_extended = True`, and"
-                    " `stack_keep_failed_arguments` keeps those of failed tasks)",
+                    f"the arguments of the task `{identifier}` are not known: it is not a dead letter, and "
+                    "no stored result has them (Celery writes them with `result_extended = True`, and "
+                    "`stack_keep_failed_arguments` saves those of failed tasks)",
                     f"{COMMAND} {identifier}",
                 )
                 for identifier in lost

@@ -64,7 +64,7 @@ def backup(environment: Environment, to: str = "", key: str = "", *, list: bool 
     report.line(f"restore it, on hosts or in containers: ./inv restore {shlex.quote(str(place))}{key_option}")
     if lacking:
         message = f"the backup `{place}` is incomplete, and has only what is listed above"
-        raise StackError(message, f"./inv backup{key_option}   # again, when this is mended", lacking)
+        raise StackError(message, f"./inv backup{key_option}   # run it again when this is fixed", lacking)
 
 
 def _new(place: Path) -> Path:

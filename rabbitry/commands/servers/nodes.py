@@ -69,7 +69,7 @@ def nodes(
     refuse(leaving, others, running, queues, is_replaced=bool(replace))
     host = leaving.amqp.on
     what = f"`{leaving.node}` on {host} leaves the cluster" + (
-        ", and the host is set up anew" if replace else ""
+        ", and the host is set up again from scratch" if replace else ""
     )
     if not yes and not report.confirm(f"{what}: go on?"):
         flag = "replace" if replace else "remove"
@@ -237,7 +237,7 @@ def show(
 
 COST = (
     "confirmed messages that it had not received yet are lost",
-    "queues without a copy on it are empty",
+    "queues without a replica on it are empty",
     "the other nodes are removed from the cluster, and their data cannot be used in it again",
 )
 

@@ -129,7 +129,7 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
     host_column = ["on"] if connect.names_hosts(stack) else []
     report.table(rows(stack), ("what", "where", *host_column, "user", "password"))
     for host, command in connect.tunnel_commands(environment, stack):
-        report.line(f"\nFrom here the URLs of {host} work while this runs:")
+        report.line(f"\nTo use the URLs of {host} from this machine, keep this tunnel open:")
         report.line(f"  {command}")
     changes.show_new(environment, stack, verbose=verbose)
     released = [app for app in stack.apps if not app.servers_only]
@@ -159,7 +159,10 @@ def note_excess(environment: Environment, **counts: int) -> None:
     for what, count in counts.items():
         (most, effect), shown = MEASURED[what], environment.stack.with_name(f"many-{what}-shown")
         if count > most and not shown.exists():
-            message = f"the stack has {count:,} {what}, and Rabbitry is measured up to {most:,}: {effect}"
+            message = (
+                f"the stack has {count:,} {what}, and Rabbitry has only been measured with up to {most:,}: "
+                f"{effect}"
+            )
             report.warnings([Fault(message, "")])
             # Without the file the note is only printed once more.
             with suppress(OSError):

@@ -141,7 +141,8 @@ def _destroy_host(
     if verbose:
         show_all(hosts)
     report.line(
-        f"This removes the stack `{environment.name}` from host {name} alone; its workers end their tasks."
+        f"This removes the stack `{environment.name}` from host {name} alone; its workers finish their "
+        "tasks first."
     )
     report.table(
         [("  files", text) for text in _files(hosts)] or [("  files", "the applications have written none")]

@@ -63,7 +63,7 @@ def smoke(
         report.line(report.paint(_summary(results, seconds), "red" if failed else "green"))
         if left_out:
             reasons = "; ".join(dict.fromkeys(left_out.values()))
-            report.line(f"{len(left_out)} checks left out: {reasons}")
+            report.line(f"{len(left_out)} checks skipped: {reasons}")
     return 1 if failed else 0
 
 

@@ -181,7 +181,8 @@ def _set_up_servers(
         addresses.show_package_moves(run.answers)
     for app in (app for app in stack.apps if app.services):
         report.line(
-            f"\n`{shown_name(app)}` is set up: its services run on with their release, and take its tasks"
+            f"\n`{shown_name(app)}` is set up: its services keep running their current release, and take "
+            "its tasks"
         )
     report.warnings([*notes, *([Fault(line)] if line else [])])
 

@@ -36,7 +36,7 @@ def test_every_server_shows_a_certificate_for_its_name(clients: Clients, stack: 
             raise Broken(
                 f"{service} shows a certificate at {where} that its clients refuse: {one.fault}"
                 if one.end
-                else f"{service} does not speak TLS at {where}: {one.fault}",
+                else f"{service} does not use TLS at {where}: {one.fault}",
                 service=service,
                 hint="./inv certificates",
             )

@@ -29,7 +29,8 @@ def test_enough_sentinels_name_the_same_master(clients: Clients, stack: Stack) -
     count = len(group.sentinels)
     if len(answers) <= count // 2:
         raise Broken(
-            f"{len(answers)} of {count} sentinels answer, which is no majority; silent: {', '.join(silent)}",
+            f"{len(answers)} of {count} sentinels answer, which is not a majority; silent: "
+            f"{', '.join(silent)}",
             service=SERVICE,
             hint=HINT,
         )

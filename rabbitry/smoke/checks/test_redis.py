@@ -60,4 +60,4 @@ def test_redis_keeps_results_when_memory_runs_out(clients: Clients) -> None:
     """Redis keeps results when memory runs out."""
     policy = clients.redis().info("memory")["maxmemory_policy"]
     if policy != "noeviction":
-        raise Broken(f"{SERVICE} may throw results away: its eviction policy is {policy}", service=SERVICE)
+        raise Broken(f"{SERVICE} may evict results: its eviction policy is {policy}", service=SERVICE)

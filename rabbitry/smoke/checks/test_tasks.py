@@ -72,7 +72,7 @@ def test_a_task_that_fails_twice_succeeds_the_third_time(
 ) -> None:
     """A task that fails twice succeeds the third time."""
     retries = probe_tasks.answer(smoke_tasks.get("flaky"), seconds=2 * RETRY_DELAY + smoke_tasks.timeout)
-    assert retries == 2, f"the task was tried again {retries!r} times instead of 2"
+    assert retries == 2, f"the task was retried {retries!r} times instead of 2"
 
 
 def test_a_chord_gathers_its_results(smoke_tasks: SmokeTasks, probe_tasks: ProbeTasks) -> None:
@@ -80,7 +80,7 @@ def test_a_chord_gathers_its_results(smoke_tasks: SmokeTasks, probe_tasks: Probe
     if not smoke_tasks.stack.app.client.has_chords:
         pytest.skip("the application has no result backend for chords")
     total = probe_tasks.answer(smoke_tasks.get("chord"), seconds=1 + smoke_tasks.timeout)
-    assert total == 12, f"0+0, 1+1, 2+2 and 3+3 gathered give {total!r} instead of 12"
+    assert total == 12, f"a chord that sums 0+0, 1+1, 2+2 and 3+3 returned {total!r} instead of 12"
 
 
 def test_a_countdown_task_arrives_and_not_early(

@@ -214,6 +214,6 @@ celery_app_deploy_deadline: 60
 # The default `timeout` is 30 seconds. Arguments are no place for secrets.
 celery_app_smoke_tasks: []
 
-# Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is taken back, one command
+# Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is rolled back, one command
 # sends them again.
 celery_app_keep_failed_in_deploy: true

@@ -257,7 +257,7 @@ argument_specs:
         default: true
       celery_app_keep_failed_in_deploy:
         description: >-
-          Internal. Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is taken back, one command sends
+          Internal. Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is rolled back, one command sends
           them again.
         type: bool
         default: true

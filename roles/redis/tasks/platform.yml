@@ -2,7 +2,7 @@
 - name: Refuse an unsupported platform
   ansible.builtin.assert:
     that: ansible_facts.os_family in __redis_platforms
-    fail_msg: the role redis knows {{ __redis_platforms | join(', ') }}, not `{{ ansible_facts.os_family }}` (host `{{ inventory_hostname }}`)
+    fail_msg: the role redis supports {{ __redis_platforms | join(', ') }}, not `{{ ansible_facts.os_family }}` (host `{{ inventory_hostname }}`)
     quiet: true
 
 - name: Refuse an empty password

@@ -3,7 +3,7 @@
 - name: Refuse a password that Sentinel cannot read from its own file
   ansible.builtin.assert:
     that: redis_password is not search(__redis_blank_or_quote)
-    fail_msg: redis_password has a blank or a quote, which Sentinel cannot write down (host `{{ inventory_hostname }}`)
+    fail_msg: redis_password contains a space or a quote, which Sentinel cannot store (host `{{ inventory_hostname }}`)
     quiet: true
   vars:
     __redis_blank_or_quote: "[\\s'\"]"
@@ -11,7 +11,7 @@
 - name: Refuse replication on macOS
   ansible.builtin.assert:
     that: not __redis_homebrew
-    fail_msg: several Redis replicate on Linux only (host `{{ inventory_hostname }}`)
+    fail_msg: Redis replication works on Linux only (host `{{ inventory_hostname }}`)
     quiet: true
 
 - name: Refuse a host that is not among the nodes

@@ -3,7 +3,7 @@
   ansible.builtin.assert:
     that: ansible_facts.os_family in __shell_path_platforms
     fail_msg: >-
-      the role shell_path knows {{ __shell_path_platforms | join(', ') }},
+      the role shell_path supports {{ __shell_path_platforms | join(', ') }},
       not `{{ ansible_facts.os_family }}` of host `{{ inventory_hostname }}`
     quiet: true
 

@@ -141,7 +141,7 @@ def test_a_task_that_is_not_waited_for_is_found_with_name_and_value(user):
 
 def test_waiting_ends_at_the_timeout(user):
     done = user.inv("call", "shop.add", "1", "--countdown", "600", "--timeout", "1", check=False)
-    assert done.rc == 3 and "has not ended within" in done.text
+    assert done.rc == 3 and "has not finished within" in done.text
 
 
 def test_entries_of_the_settings(user):

@@ -59,7 +59,7 @@ def compare(typed: dict, dev: dict) -> None:
     assert dev["survived"] == dict.fromkeys(dev["survived"], typed["survived"])
     # Only a project that counts its imports has any.
     assert dev["imports"] <= 1
-    assert not re.findall(r"ended with status|killed, since|Traceback", "".join(dev["screens"]))
+    assert not re.findall(r"exited with status|killed, since|Traceback", "".join(dev["screens"]))
 
 
 @pytest.mark.parametrize(
@@ -86,4 +86,4 @@ def test_a_project_runs_as_typed_and_keeps_its_tasks_at_each_end(host: Host, nam
 def test_a_worker_takes_no_task_from_a_broker_that_dev_has_not_announced(host: Host, name: str) -> None:
     dev = run(host, name)["dev"]
     assert f"makes it connect to {CASES[name]['refused']}," in dev["screens"][0]
-    assert not dev["views"] and "ended with status" not in dev["screens"][0]
+    assert not dev["views"] and "exited with status" not in dev["screens"][0]

@@ -41,7 +41,7 @@ def test_each_difference_was_on_a_screen(host: Host, notes: list[str], name: str
         up = rabbitry("up")
     served = json.loads(rabbitry("call", "report", "--json").out)["value"]
 
-    notes += re.findall(r"broker is not (\S+): senders", up.text)
+    notes += re.findall(r"do not use the broker (\S+): producers", up.text)
     assert (own := typed.pop("broker")) == served["broker"] or notes[-1:] == [own]
     told = " ".join(re.findall(r"(?m)^(?:differs|edit) .*(?:\n .*)*", init.text))
     differing = {key: (value, served[key]) for key, value in typed.items() if value != served[key]}

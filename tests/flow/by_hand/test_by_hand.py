@@ -59,7 +59,7 @@ def test_code_and_packages_are_put_back(stack: Checkout, verb: str) -> None:
     code, worker_pid, broker_pid = host.read(CODE), worker.pid(), broker.pid()
     host.run(f"echo '# before {verb}' >>{CODE} && rm -r {SITE}/idna")
     found = stack.inv("doctor", check=False).text
-    assert f"`{CODE}` has other content" in found and f"`{SITE}/idna` is gone" in found
+    assert f"`{CODE}` has been modified" in found and f"`{SITE}/idna` is missing" in found
     assert "undid changes made by hand" in stack.inv(verb, seconds=UP).text
     assert host.read(CODE) == code and host.exists(f"{SITE}/idna")
     assert worker.pid() != worker_pid and broker.pid() == broker_pid

@@ -31,7 +31,7 @@ def used() -> Iterator[Company]:
 def test_an_account_without_rights_stops_up_with_the_command_that_helps(used: Company) -> None:
     used.decide(stack_broker_url=broker("nothing"), stack_backend_url=CACHE)
     refused = used.checkout.inv("up", seconds=500, check=False)
-    assert refused.rc == 1 and "user `nothing` lacks a right at RabbitMQ (company:5672)" in refused.err
+    assert refused.rc == 1 and "user `nothing` lacks a permission at RabbitMQ (company:5672)" in refused.err
     assert "rabbitmqctl set_permissions -p nothing nothing '.*' '.*' '.*'" in refused.err
     assert not used.checkout.host.exists("/opt/rabbitry")
 
@@ -79,7 +79,7 @@ def test_a_missing_binding_is_named_and_declared_again(used: Company) -> None:
     ]
     found = f"rabbit_binding:list_for_source_and_destination({', '.join(resources)})"
     used.ctl("eval", f'[rabbit_binding:remove(B, <<"admin">>) || B <- {found}].')
-    assert "no binding leads tasks to the queue `math`" in used.checkout.inv("doctor", check=False).out
+    assert "no binding routes tasks to the queue `math`" in used.checkout.inv("doctor", check=False).out
     assert "2 to add" in used.checkout.inv("topology", seconds=300).out
     used.checkout.inv("doctor")
 
@@ -106,7 +106,7 @@ def test_with_rights_on_its_own_objects_only_policies_are_left_to_the_administra
     assert "rabbitmqctl import_definitions for-administrator.json" in done.err
     wanted = json.loads(used.checkout.host.read(f"{CLONE}/.state/local/for-administrator.json"))
     assert list(wanted) == ["policies"]
-    assert "left out" in used.checkout.inv("smoke", seconds=180).out
+    assert "skipped" in used.checkout.inv("smoke", seconds=180).out
     assert "`stack_broker_api_url` is empty" in used.checkout.inv("status").out
 
 

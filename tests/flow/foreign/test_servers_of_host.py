@@ -54,7 +54,7 @@ def session(checkout: Checkout) -> str:
 
 def test_in_a_clone_the_first_line_of_each_message_uses_the_server(checkout: Checkout) -> None:
     refused = checkout.inv("up", seconds=300, check=False)
-    assert "/etc/redis/redis.conf is not as its package has it" in refused.err
+    assert "/etc/redis/redis.conf differs from the file in its package" in refused.err
     assert "virtual host `/` holds 0 messages in 0 queues" in refused.err
     (use_rabbitmq, _), (use_redis, _) = lines_to_paste(refused)
     for line in (use_rabbitmq, use_redis):

@@ -83,7 +83,7 @@ def test_two_runs_of_up_and_five_lines_hand_the_workers_over(host: Host) -> None
     assert refused.rc == 1 and not re.search("chown|systemctl|kill", refused.text)
     lines = follow_first_hints(host, refused.text)
     assert len(lines) <= 5 and all(line in text("docs/moving.md") for line in lines)
-    assert "broker is not" not in rabbitry(host, "up").text
+    assert "do not use the broker" not in rabbitry(host, "up").text
 
     host.run("systemctl stop celery", seconds=120)
     before = runs(host)["default"]

@@ -74,7 +74,7 @@ class TestDebian13(DeletedData):
         rounds.host.run(f"{APT} purge rabbitmq-server redis-server redis-tools", seconds=SLOW)
         # RabbitMQ's own script fails, since it cannot start the server without the stack's configuration.
         rounds.host.run(f"{APT} install rabbitmq-server redis-server", seconds=SLOW, check=False)
-        assert "/etc/rabbitmq/rabbitmq.conf` is gone" in str(rounds.findings())
+        assert "/etc/rabbitmq/rabbitmq.conf` is missing" in str(rounds.findings())
         said = rounds.inv("up", seconds=SLOW).text
         assert "the data of `rabbitmq-server` is lost" in said
         rounds.assert_as_new(fresh)

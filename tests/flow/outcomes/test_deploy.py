@@ -146,6 +146,6 @@ def test_the_playbook_alone_takes_it_back_too_and_the_option_keeps_it(shop):
     shop.write(9, *MISSPELT)
     words = ".venv/bin/ansible-playbook -i inventory/local.yml playbooks/deploy.yml -e rabbitry_app=app"
     said = shop.checkout.host.run(words, cwd=CLONE, env={"LANG": "C.UTF-8"}, seconds=400, check=False)
-    assert said.rc and "was taken back" in said.text and shop.release() == before, said
+    assert said.rc and "was rolled back" in said.text and shop.release() == before, said
     shop.inv("deploy", "--despite-failures")
     assert shop.release() != before

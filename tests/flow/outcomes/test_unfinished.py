@@ -97,7 +97,7 @@ def test_the_task_of_a_killed_worker_is_named_until_it_is_revoked(shop):
 def test_a_task_that_kills_its_process_each_time_is_named(shop):
     identifier = send(shop, "poison.delay()")
     said = wait_until(lambda: status_names(shop, identifier), SOON, "status names the task", every=3)
-    assert "begins again and again" in said and listed(shop, "repeated") == [identifier]
+    assert "keeps being redelivered" in said and listed(shop, "repeated") == [identifier]
     shop.inv("tasks", "--revoke", identifier)
 
 
@@ -147,7 +147,7 @@ def test_a_release_that_hangs_begins_no_task_after_the_verdict(shop):
         deploy = threads.submit(shop.inv, "deploy", seconds=400, check=False)
         try:
             history = "/opt/rabbitry/history.json"
-            wait_until(lambda: "did not end" in shop.host.read(history), SOON, "the verdict", every=1)
+            wait_until(lambda: "did not finish" in shop.host.read(history), SOON, "the verdict", every=1)
             shop.host.run(["touch", "/srv/enough"])
             wait_until(all_have_begun, 60, "the reserved tasks run while the first two hang", every=1)
         finally:

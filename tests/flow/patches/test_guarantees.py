@@ -146,7 +146,7 @@ def single_beat(setup, late):
 
 # {guarantee: the words of the warning by which `up` may say that it does not hold}
 GUARANTEES = {
-    copies_of_queues: "without copies, since Celery before 5.5",
+    copies_of_queues: "unreplicated classic queues, since Celery before 5.5",
     confirms: None,
     dead_letters: None,
     countdowns: None,

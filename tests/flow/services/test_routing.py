@@ -92,7 +92,7 @@ def test_a_binding_that_doubles_tasks_is_named_with_the_command_that_deletes_it(
 def test_a_missing_binding_is_named_and_declared_again(stack):
     api(stack, "DELETE", "bindings/app/e/tasks/q/default/%2523.default")
     for verb in ("smoke", "doctor"):
-        assert "no binding leads tasks with a countdown" in stack.inv(verb, check=False).text
+        assert "no binding routes tasks with a countdown" in stack.inv(verb, check=False).text
     is_green(stack)
 
 

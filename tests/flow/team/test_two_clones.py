@@ -41,7 +41,7 @@ def test_passwords_that_the_colleague_has_replaced_are_told_before_any_change(ru
     flower = HostService(running.host, "stack-flower")
     before = flower.pid()
     refused = running.inv("up", check=False)
-    assert refused.rc == 1 and "passwords that another checkout has given it since" in refused.err
+    assert refused.rc == 1 and "were changed from another checkout" in refused.err
     assert "./inv secrets --fetch" in refused.err and "./inv up --new-passwords" in refused.err
     assert flower.pid() == before
     running.inv("secrets", "--fetch")
@@ -60,7 +60,7 @@ def test_an_up_that_was_killed_is_told_to_both(running: Checkout) -> None:
     assert busy.rc == 1 and f"in `{SECOND}`; nothing was changed" in busy.err, busy
     running.host.run(f"kill -KILL -{group}")
     for found in (running.inv("doctor", check=False), second(running, "doctor", check=False)):
-        assert found.rc == 1 and "the last `up` did not end on this host" in found.out, found
+        assert found.rc == 1 and "the last `up` did not finish on this host" in found.out, found
     (hint,) = re.findall(r"hint: (RABBITRY_TAKE_OVER=1 \./inv up --full)\n", busy.err)
     running.host.run(hint, cwd=CLONE, seconds=UP, env=ENVIRONMENT)
     for found in (running.inv("doctor"), second(running, "doctor", check=False)):

@@ -143,7 +143,7 @@ def test_a_play_tells_that_it_is_an_inner_one_and_what_its_success_means(environ
 
 
 def test_a_playbook_that_cannot_start_is_an_error_with_the_end_of_the_log(environment: Environment) -> None:
-    with pytest.raises(StackError, match="the playbook `broken` ended with status") as caught:
+    with pytest.raises(StackError, match="the playbook `broken` exited with status") as caught:
         playbooks.run("broken", environment)
     assert "taskz" in " ".join(caught.value.log)
     assert caught.value.hint == paging(run_log.logs(environment)[-1])
@@ -214,7 +214,7 @@ def test_an_inventory_of_this_machine_is_local(environment: Environment) -> None
 def test_one_run_at_a_time(environment: Environment) -> None:
     with run_log.new(environment, "site"), pytest.raises(StackError) as caught:
         playbooks.run("site", environment)
-    assert caught.value.message == f"`site` (pid {os.getpid()}) is at work in the environment `local`"
+    assert caught.value.message == f"`site` (pid {os.getpid()}) is in progress in the environment `local`"
 
 
 WAITING = """

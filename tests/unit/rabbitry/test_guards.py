@@ -205,7 +205,9 @@ def without(world):
 def behind(world):
     """x: it warns of a host that is behind. c: it lets that host catch up."""
     record.keep_copy(world.environment, Roster("prod", {}, {"h3": Missed(("up",), 0)}))
-    return world.run() and ("c" if "h3 has caught up" in world.said else "h3 is behind" in world.said)
+    return world.run() and (
+        "c" if "h3 has caught up" in world.said else "h3 has been out of date" in world.said
+    )
 
 
 def whole(world):

@@ -33,8 +33,10 @@ from rabbitry.stack.model import Stack
 from tests.support.repository import ROOT
 from tests.unit.shared.stack.stack_document import SECRETS, application, document
 
-FOUND = {"found servers": "runs on servers that `dev` has found, and `{}` needs a stack"}
-RELEASE = FOUND | {"servers only": "`{}` needs a release, and `app` has only the servers"}
+FOUND = {
+    "found servers": "uses existing servers that `dev` found, but `{}` needs a stack that Rabbitry has set up"
+}
+RELEASE = FOUND | {"servers only": "`{}` needs a release, but `app` is not deployed"}
 HOSTS = FOUND | {"containers": "a stack in containers has no host to take out"}
 CLUSTER = FOUND | {"Redis as broker": "no cluster of brokers", "managed broker": "adds and removes nodes"}
 # {a command as it is typed: {each kind that refuses it: words of the refusal}}. All other kinds must run it.
@@ -57,7 +59,7 @@ ROWS = {
     "restart": FOUND,
     "status": {},
     "tasks": {},
-    "dead-letters": FOUND | {"Redis as broker": "keeps none that", "servers only": "`app` has only the"},
+    "dead-letters": FOUND | {"Redis as broker": "keeps none that", "servers only": "`app` is not deployed"},
     "logs": FOUND,
     "watch": FOUND | {"containers": "containers have no watcher"},
     "doctor": {},
@@ -212,7 +214,7 @@ def test_only_the_application_that_is_meant_counts(tmp_path, monkeypatch, capsys
     stack = model_of("servers only")
     stack["apps"].append(application("shop", db=1) | {"account": stack["apps"][0]["account"]})
     set_up("servers only", tmp_path, monkeypatch).stack.write_text(json.dumps(stack))
-    assert "`app` has only the servers" in answer("dead-letters --app app", monkeypatch, capsys)[1]
+    assert "`app` is not deployed" in answer("dead-letters --app app", monkeypatch, capsys)[1]
     for typed in ("dead-letters", "dead-letters --app shop", "smoke"):
         assert answer(typed, monkeypatch, capsys)[0] == "begun"
 

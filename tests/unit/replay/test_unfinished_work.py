@@ -185,8 +185,8 @@ def test_the_tasks_of_a_killed_worker_wait_until_they_return_or_are_revoked(site
     assert site.first_line().startswith("nothing wrong"), "they are not due yet"
     site.pause(30)
     assert site.first_line() == (
-        "no findings; no task has ended in the last hour, "
-        "6 left by a killed worker (back in about 89 min), longest wait 24 s"
+        "no findings; no task has finished in the last hour, 6 left by a killed worker (back in about 89 "
+        "min), longest wait 24 s"
     )
     site.pause(10)
     (finding,) = site.status().findings
@@ -222,7 +222,7 @@ def test_only_the_named_tasks_of_a_killed_worker_are_returned_early(site, comman
     worker.successor()
     (held,) = site.send(1, countdown=900)
     site.pause(25)
-    with pytest.raises(StackError, match="nothing has the arguments"):
+    with pytest.raises(StackError, match="are not known: it is not a dead letter"):
         tasks.send_again(None, [held.id])
     for word, returned in ((sent[0].id, 1), ("celery", 3)):
         tasks.send_again(None, [word])

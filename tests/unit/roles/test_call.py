@@ -170,7 +170,7 @@ class TestCall:
 
     @pytest.mark.parametrize(
         ("queues", "said"),
-        [(["celery"], "stays in queue math"), (["math"], "not ended"), (None, "not ended")],
+        [(["celery"], "stays in queue math"), (["math"], "not finished"), (None, "not finished")],
     )
     def test_under_dev_its_ready_workers_tell_that_a_queue_has_none(self, shop, monkeypatch, queues, said):
         sent, state = shop.send(Request(task="shop.divide", args=[5])), DevState("started", "", queues)

@@ -65,7 +65,7 @@ def check_unchanged(cells, times):
         sum(result.is_taken_back for result in results),
         sum(result.is_slower for result in results),
     )
-    print(f"\nunchanged: {back} of {len(results)} taken back, {slower} called slower; {timing(results)}")
+    print(f"\nunchanged: {back} of {len(results)} rolled back, {slower} called slower; {timing(results)}")
     assert back == 0 and slower <= len(results) / 100
 
 

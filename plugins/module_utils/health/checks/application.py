@@ -18,11 +18,11 @@ from ..finding import Finding
 # {defect of a task: (what is wrong, the remedy)}
 DEFECTS = {
     "coroutine": (
-        "it is `async def`, and Celery awaits nothing",
+        "it is `async def`, and Celery does not await tasks",
         "make it a plain function that calls `asyncio.run(…)`",
     ),
     "generator": ("it has `yield`, and Celery does not iterate it", "let it return a list"),
-    "needs_bind": ("its first parameter is `self`, and it has no `bind=True`", "give it `bind=True`"),
+    "needs_bind": ("its first parameter is `self`, but it has no `bind=True`", "give it `bind=True`"),
     "needs_self": (
         "it has `bind=True`, and no first parameter for the task",
         "give it `self` as its first parameter, or remove `bind=True`",
@@ -36,8 +36,8 @@ BAD_ENTRIES = {
         "correct its `args` and `kwargs` in `beat_schedule`",
     ),
     "minute": (
-        "beat's entry `{name}` sends `{task}` sixty times, in each minute of the hour {detail}",
-        'give its `crontab` a `minute=0`; `minute="0-59"` says that each minute is meant',
+        "beat's entry `{name}` sends `{task}` sixty times: once in every minute of hour {detail}",
+        'give its `crontab` a `minute=0`, or `minute="0-59"` if you mean every minute',
     ),
     "on_after_configure": (LATE, "connect it to `on_after_finalize` instead, then: ./inv deploy"),
     "on_after_finalize": (
@@ -66,7 +66,7 @@ def _first(sentences: Sequence[str], remedy: str) -> Finding:
 
 def _importing(modules: Sequence[str]) -> str:
     listed = ", ".join(f'"{name}"' for name in modules[:5])
-    return f"import the module where the application is made: Celery(…, include=[{listed}])"
+    return f"import the module where the Celery application is created: Celery(…, include=[{listed}])"
 
 
 def no_tasks(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -74,7 +74,7 @@ def no_tasks(stack: Stack, evidence: Evidence) -> Finding | None:
     project = _project(evidence)
     if not project or project.routes or not stack.app.workers:
         return None
-    wrong = f"the workers of `{stack.app.module}` know no task of the project"
+    wrong = f"the workers of `{stack.app.module}` have none of the project's tasks"
     if not project.not_imported:
         return Finding(wrong)
     module = project.not_imported[0]
@@ -121,7 +121,9 @@ def eager(stack: Stack, evidence: Evidence) -> Finding | None:
     project = _project(evidence)
     if not project or not project.is_eager:
         return None
-    return Finding(f"`{stack.app.module}` has `task_always_eager` on: no task of it reaches a worker")
+    return Finding(
+        f"`{stack.app.module}` has `task_always_eager` turned on, so its tasks never reach a worker"
+    )
 
 
 def task_never_runs(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -149,8 +151,8 @@ def rate_limit(stack: Stack, evidence: Evidence) -> Finding | None:
     if not held:
         return None
     sentences = [
-        f"the `rate_limit` of `{task}`, {project.rate_limits[task]}, holds up `{other}` on the worker "
-        f"`{worker.name}` whenever more of it wait than that worker prefetches"
+        f"the `rate_limit` of `{task}`, {project.rate_limits[task]}, delays `{other}` on the worker "
+        f"`{worker.name}` whenever rate-limited tasks fill that worker's prefetch"
         for task, (worker, other) in held.items()
     ]
     remedy = (
@@ -176,7 +178,7 @@ def long_countdown(stack: Stack, evidence: Evidence) -> Finding | None:
     if project.workers_hold_countdowns and 0 < timeout < seconds:
         raised = "have its `consumer_timeout` raised, then " if BROKER in stack.managed else ""
         return Finding(
-            f"{has}, and RabbitMQ ends a worker that holds a task for more than {timeout} s",
+            f"{has}, and RabbitMQ disconnects a worker that holds a task for more than {timeout} s",
             command=f"{raised}write `stack_longest_countdown: {seconds}`",
         )
     return None
@@ -194,7 +196,7 @@ def full_of_countdowns(stack: Stack, evidence: Evidence) -> Finding | None:
         waiting = queues[name].ready + queues[name].unacknowledged - sum(idle[node] for node in consumers)
         if queues[name].ready and waiting > 0:
             return Finding(
-                f"the worker `{consumers[0]}` holds {idle[consumers[0]]} tasks for later and runs none, "
+                f"the worker `{consumers[0]}` holds {idle[consumers[0]]} countdown tasks and runs nothing, "
                 f"while {waiting} wait in the queue `{name}`"
             )
     return None
@@ -206,7 +208,8 @@ def table_unused(stack: Stack, evidence: Evidence) -> Finding | None:
     if not project or not project.is_table_unused or not stack.app.beat:
         return None
     return Finding(
-        f"`{stack.app.module}` has django-celery-beat and another scheduler: the table's tasks are never sent"
+        f"`{stack.app.module}` has django-celery-beat installed but uses another scheduler, so the periodic "
+        "tasks in its database are never sent"
     )
 
 
@@ -231,7 +234,7 @@ def pool_setting(stack: Stack, evidence: Evidence) -> Finding | None:
         if project.small_child_memory and worker.pool == "prefork":
             sentence = (
                 f"`worker_max_memory_per_child` is {project.small_child_memory} KiB, less than "
-                f"`{stack.app.module}` takes at its start: each task gets a new process"
+                f"`{stack.app.module}` uses at startup, so every task gets a new process"
             )
             found[sentence] = "write it in KiB: 512 MiB are `worker_max_memory_per_child = 524288`"
     return _first(list(found), next(iter(found.values()))) if found else None
@@ -243,8 +246,8 @@ def solo_heartbeat(stack: Stack, evidence: Evidence) -> Finding | None:
     if not project or not stack.has_amqp:
         return None
     sentences = [
-        f"`{task}` begins again and again if it outlasts two periods of `broker_heartbeat`: the pool `solo` "
-        f"of the worker `{worker.name}` sends no heartbeat during a task"
+        f"`{task}` is redelivered again and again if it runs longer than twice `broker_heartbeat`: the pool "
+        f"`solo` of the worker `{worker.name}` sends no heartbeat during a task"
         for worker in stack.app.workers
         for task in project.need_heartbeat
         if worker.pool == "solo" and project.routes.get(task) in worker.queues
@@ -309,7 +312,7 @@ def variable_replaced(stack: Stack, evidence: Evidence) -> Finding | None:
     for name, file in (_project(evidence) or Project()).replaced_variables.items():
         names.setdefault(file, []).append(f"`{name}`")
     sentences = [
-        f"`{file}` replaces what the stack sets for `{stack.app.module}`: {', '.join(its)}"
+        f"`{file}` overrides variables that the stack sets for `{stack.app.module}`: {', '.join(its)}"
         for file, its in names.items()
     ]
     remedy = "load that file without `override`, or name it in `stack_app_exclude`, then: ./inv deploy"
@@ -322,7 +325,10 @@ def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
     if project and project.other_database:
         return Finding(
             f"`{app.module}` uses the database `{project.other_database}`, and not that of DATABASE_URL",
-            command="let `DATABASES` read DATABASE_URL, or give its variables the pieces: docs/database.md",
+            command=(
+                "let `DATABASES` read DATABASE_URL, or set its variables to the parts of that URL: "
+                "docs/database.md"
+            ),
         )
     theirs = {other.db for other in evidence.other_apps}
     theirs |= {other.broker_db for other in evidence.other_apps if not stack.has_amqp}
@@ -331,7 +337,7 @@ def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
     theirs -= {app.db, app.broker_db, own_database(app.db), *([0] if stack.default_logins else [])}
     sentences = [
         f"`{address['name']}` of `{app.module}` uses database {address['database']} of the stack's Redis, "
-        f"which is for another application: its own is {app.db}"
+        f"which is meant for another application; this one has database {app.db}"
         for address in (project.addresses if project else ())
         if address["is_of_stack"] and address["kind"] == "Redis" and address["database"] in map(str, theirs)
     ]

@@ -42,9 +42,9 @@ def not_copied(stack: Stack, evidence: Evidence) -> Finding | None:
     if not found["status"] and waited < stack.alerts.backup_copy_seconds:
         return None
     how = (
-        f"ended with status {found['status']}"
+        f"exited with status {found['status']}"
         if found["status"]
-        else f"has not taken it within {age(waited)}"
+        else f"has not copied it within {age(waited)}"
     )
-    wrong = f"the backup `{found['name']}` did not leave the host: `stack_backup.command` {how}"
+    wrong = f"the backup `{found['name']}` was not copied off the host: `stack_backup.command` {how}"
     return Finding(wrong, tuple(evidence.log(SERVICE)[-2:]), service=SERVICE)

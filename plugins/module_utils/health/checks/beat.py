@@ -49,7 +49,8 @@ def double(stack: Stack, evidence: Evidence) -> Finding | None:
     first = others[0]
     where = f" in {first['unit']}" if first["unit"] else ""
     return Finding(
-        f"a beat runs besides {stack.app.beat.service}: process {first['pid']} of {first['user']}{where}",
+        f"a second beat runs in addition to {stack.app.beat.service}: process {first['pid']} of "
+        f"{first['user']}{where}",
         tuple(f"{process['pid']}: {process['command']}" for process in others[:3]),
     )
 
@@ -62,7 +63,7 @@ def frozen(stack: Stack, evidence: Evidence) -> Finding | None:
     if state["frozen"] or any(
         process["pid"] == pid and process["state"] in STOPPED for process in evidence.processes
     ):
-        wrong = f"{service} (process {pid}) is stopped by a signal: it sends nothing"
+        wrong = f"{service} (process {pid}) was suspended by a signal, and sends no tasks"
         return Finding(wrong, service=service, patience=STALLED)
     return None
 
@@ -106,7 +107,7 @@ def none_active(stack: Stack, evidence: Evidence) -> Finding | None:
             return None
         wrong = f"`{beat.service}` has sent nothing for {age:.0f} s"
         return Finding(wrong, service=beat.service, command=f"./inv restart {beat.service}")
-    last = f"the last tick is {age:.0f} s old" if ticks else "there was never a tick"
+    last = f"the last tick is {age:.0f} s old" if ticks else "no tick was ever sent"
     return Finding(f"none of the beats on {' and '.join(beat.hosts)} is active: {last}", service=beat.service)
 
 

@@ -62,8 +62,8 @@ def _with_way_out(finding: Finding, evidence: Evidence) -> Finding:
     command = denied_write.hint("\n".join(evidence.log(name))) or f"./inv logs {name}"
     has_no_error = evidence.log(name) and not error_lines(evidence, name)
     if has_no_error and state["reason"] in ("", "exit status 0"):
-        command += "   # a command that is meant to end belongs in `stack_app_release_commands`"
-    return replace(finding, command=command, why="it ends by itself after each start")
+        command += "   # a command that is meant to exit belongs in `stack_app_release_commands`"
+    return replace(finding, command=command, why="it exits by itself after every start")
 
 
 def worker_frozen(stack: Stack, evidence: Evidence) -> list[Finding]:
@@ -87,7 +87,7 @@ def _frozen_process(service: str, evidence: Evidence) -> Finding | None:
         if not state["frozen"]:
             return None
         pid, lines = state["pid"], ("",)
-    wrong = f"process {pid} of `{service}` is stopped by a signal"
+    wrong = f"process {pid} of `{service}` was suspended by a signal"
     return Finding(wrong, lines, service=service, patience=STALLED, stalled=True)
 
 
@@ -144,7 +144,9 @@ def _ends_no_task(stack: Stack, worker: Worker, evidence: Evidence) -> Finding |
     for queue in worker.queues if evidence.runs(name) else ():
         idle = evidence.idle(stack.app.vhost, queue)
         if idle > stack.app.longest_task + TASK_MARGIN:
-            wrong = f"`{name}` holds tasks of the queue `{queue}`, and none has ended for {idle / 60:.0f} min"
+            wrong = (
+                f"`{name}` holds tasks of the queue `{queue}`, and none has finished for {idle / 60:.0f} min"
+            )
             command = f"./inv restart {name}   # if a task may take that long, raise `stack_longest_task`"
             return Finding(wrong, service=name, command=command, patience=AT_ONCE, stalled=True)
     return None
@@ -164,7 +166,7 @@ def _unanswered_ping(stack: Stack, worker: Worker, evidence: Evidence) -> Findin
         return None
     others = ", ".join(sorted(app["nodes"])) or "nobody"
     return Finding(
-        f"`{worker.service}` runs, and its node `{node}` does not answer",
+        f"`{worker.service}` is running, but its Celery node `{node}` does not answer",
         (f"answered: {others}", f"worker_enable_remote_control: {control}"),
         service=worker.service,
         why="its remote control was turned off on the host" if control is False else UNKNOWN,

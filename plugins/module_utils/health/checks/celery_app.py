@@ -55,7 +55,7 @@ def new_python(stack: Stack, evidence: Evidence) -> Finding | None:
 def shadow_module(stack: Stack, evidence: Evidence) -> Finding | None:
     """A file of the application has the name of a package that it needs, and is imported instead of it."""
     shadows = evidence.app["shadows"]
-    return Finding(f"`{shadows[0]}` hides the package of its name") if shadows else None
+    return Finding(f"`{shadows[0]}` shadows the package of the same name") if shadows else None
 
 
 def mixed_settings(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -63,7 +63,9 @@ def mixed_settings(stack: Stack, evidence: Evidence) -> Finding | None:
     error = evidence.app["error"]
     match = re.search(rf"{MIXED}.*", error)
     named = tuple(evidence.app["mixed"])
-    return Finding(f"`{stack.app.module}` mixes names of settings: {match[0]}", named) if match else None
+    return (
+        Finding(f"`{stack.app.module}` mixes old and new setting names: {match[0]}", named) if match else None
+    )
 
 
 def ignored_settings(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -92,7 +94,7 @@ def backend_amqp(stack: Stack, evidence: Evidence) -> Finding | None:
         ("broker", app["broker"], ("rpc:",)),
     ):
         if url.startswith(schemes):
-            return Finding(f"the {what} is `{url}`, which Celery does not have")
+            return Finding(f"the {what} is `{url}`, which Celery does not support")
     return None
 
 

@@ -23,8 +23,8 @@ def cannot_send(stack: Stack, evidence: Evidence) -> Finding | None:
     if not (attempt and attempt["fault"] and evidence.speaks_for(stack)):
         return None
     if not attempt["is_sure"]:
-        return replace(not_checked("the sending of tasks", attempt["fault"], "./inv smoke"), unless=servers)
-    wrong = f"the broker at {stack.broker_endpoint} takes no task of `{name}`: {attempt['fault']}"
+        return replace(not_checked("sending tasks", attempt["fault"], "./inv smoke"), unless=servers)
+    wrong = f"the broker at {stack.broker_endpoint} does not accept tasks from `{name}`: {attempt['fault']}"
     command = (Attempt(command="") | attempt)["command"]
     return Finding(wrong, subject=name, unless=servers, command=command, patience=STALLED)
 

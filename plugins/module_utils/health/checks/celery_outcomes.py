@@ -32,7 +32,7 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
             continue
         risen = rise(task.periods, in_use, least, task.in_a_row) if task.hour.bad else None
         if risen := risen or mostly_failing(task.periods, in_use, task.in_a_row):
-            before = f"{100 * risen.before.share:.0f} % before" if risen.before.ended else "no run before"
+            before = f"{100 * risen.before.share:.0f} % before" if risen.before.ended else "no earlier runs"
             runs = f"{risen.now.failed:,} of its last {risen.now.ended:,} runs ({before})"
             found.append((risen.now.failed, _failing(stack, task, runs)))
         elif task.hour.bad and (broken := _broken_workers(task.workers, least)):

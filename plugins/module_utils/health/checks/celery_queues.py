@@ -66,10 +66,10 @@ def _strays(stack: Stack, evidence: Evidence) -> list[Finding]:
         Finding(
             f"no worker consumes from the queue `{stray['queue']}` of {stray['place']}"
             f"{_waiting(stray['waiting'])}",
-            ("the workers use another broker address than the program that has sent these tasks",),
+            ("the workers use a different broker address from the program that sent these tasks",),
             subject=f"{QUEUE}{stray['queue']} of {stray['place']}",
             own=True,
-            command='eval "$(./inv env)"   # for the sender, which must import the Celery application',
+            command='eval "$(./inv env)"   # for the producer, which must import the Celery application',
             by_hand=True,
         )
         for stray in strays
@@ -97,7 +97,7 @@ def queue_stalled(stack: Stack, evidence: Evidence) -> list[Finding]:
             command = f"./inv tasks --revoke --terminate {shlex.quote(ids[0])}   # and give it a time limit"
         found.append(
             Finding(
-                f"the work stands still: {wait}",
+                f"tasks are stuck: {wait}",
                 tuple(runs),
                 subject=WORKER + name,
                 unless=tuple(
@@ -127,14 +127,14 @@ def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
             continue
         services = tuple(worker.service for worker in stack.app.workers if name in worker.queues)
         if reason := flow.unknown.get(name):
-            unknown = not_checked(f"the wait in the queue `{name}`", reason, "./inv tasks")
+            unknown = not_checked(f"the waiting time in the queue `{name}`", reason, "./inv tasks")
             found.append(replace(unknown, unless=(BACKEND, *services)))
         elif flow.has_worker(queue) and oldest.seconds >= stack.alerts.wait_seconds:
             since = age(oldest.seconds // SHORT * SHORT or oldest.seconds)
             count = f"{queue.ready:,} waiting" if queue.ready else "workers have reserved them"
             found.append(
                 Finding(
-                    f"tasks wait for {since} or more in the queue `{name}` ({count})",
+                    f"tasks have waited for {since} or more in the queue `{name}` ({count})",
                     ("estimated from the workers' pace",) if oldest.is_estimate else (),
                     subject=subject_of(stack, QUEUE, name),
                     unless=services,
@@ -260,7 +260,7 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
             waiting = sum(queue.ready for queue in missing)
             listed = " and ".join(f"`{queue.name}`" for queue in missing)
             yield Finding(
-                f"`{name}` runs and takes nothing from the queue {listed}{_waiting(waiting)}",
+                f"`{name}` is running, but takes no tasks from the queue {listed}{_waiting(waiting)}",
                 service=name,
                 patience=STALLED if waiting else LONG,
                 stalled=bool(waiting),

@@ -19,7 +19,7 @@ def root_pickle(stack: Stack, evidence: Evidence) -> Finding | None:
         for content_type in accepted
         if content_type in ("pickle", "application/x-python-serialize")
     ]
-    return Finding(f"`{stack.app.module}` accepts messages written as {risky[0]}") if risky else None
+    return Finding(f"`{stack.app.module}` accepts messages serialized with {risky[0]}") if risky else None
 
 
 UNREGISTERED = re.compile(r"Received unregistered task of type '?(?P<task>[^'\s]+)")
@@ -37,7 +37,7 @@ def unregistered_task(stack: Stack, evidence: Evidence) -> Finding | None:
         if evidence.runs(worker.service) and match:
             task = match["task"]
             why = "runs older code than the release" if task in known else f"has no task `{task}`"
-            return Finding(f"`{worker.service}` threw a message away: it {why}", (match.string,))
+            return Finding(f"`{worker.service}` discarded a message: it {why}", (match.string,))
     return None
 
 

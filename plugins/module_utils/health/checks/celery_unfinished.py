@@ -26,7 +26,7 @@ def task_lost(stack: Stack, evidence: Evidence) -> list[Finding]:
     found = []
     for runs in _by_task(stack, (run for run in lost if not run.starts)):
         last = runs[0]
-        then = "the broker delivers it again" if last.comes_again else "nothing sends it again"
+        then = "the broker will deliver it again" if last.comes_again else "it will not be delivered again"
         workers = " and ".join(dict.fromkeys(f"`{run.worker}`" for run in runs[:NAMED]))
         wrong = f"the task `{last.task}` ({_named(runs)}) was lost on {workers}: {last.why}, and {then}"
         found.append(_finding(stack, last, wrong, tuple(run.id for run in runs)))
@@ -40,8 +40,8 @@ def task_repeats(stack: Stack, evidence: Evidence) -> list[Finding]:
         _finding(
             stack,
             runs[0],
-            f"the task `{runs[0].task}` ({_named(runs)}) begins again and again: at least {runs[0].starts:,} "
-            f"times, last on `{runs[0].worker}`",
+            f"the task `{runs[0].task}` ({_named(runs)}) keeps being redelivered: it started at least "
+            f"{runs[0].starts:,} times, last on `{runs[0].worker}`",
         )
         for runs in _by_task(stack, (run for run in repeated if run.time > evidence.time - REPEATING))
     ]

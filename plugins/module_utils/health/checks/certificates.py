@@ -22,23 +22,23 @@ SERVICES = {"amqp": "rabbitmq-server", "management": "rabbitmq-server", "redis":
 
 def ended(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server's TLS certificate has expired."""
-    return _refused(evidence, ENDED, "has ended")
+    return _refused(evidence, ENDED, "has expired")
 
 
 def other_name(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server shows a certificate that is not for the name by which clients call it."""
-    return _refused(evidence, OTHER_NAME, "is for {names}, and clients call it `{host}`")
+    return _refused(evidence, OTHER_NAME, "is valid for {names}, but clients connect to `{host}`")
 
 
 def unknown_ca(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server's certificate is from a CA that clients do not trust, or lacks its intermediate ones."""
-    return _refused(evidence, UNKNOWN_CA, "does not lead to a CA that clients trust")
+    return _refused(evidence, UNKNOWN_CA, "is not signed by a CA that clients trust")
 
 
 def other_key(stack: Stack, evidence: Evidence) -> Finding | None:
     """A certificate file does not match the private key beside it, so no server can use it."""
     for path, said in evidence.certificates["files"].items():
-        return Finding(f"`{path}` does not fit the key beside it", (said,))
+        return Finding(f"`{path}` does not match its private key", (said,))
     return None
 
 
@@ -54,7 +54,7 @@ def ends_soon(stack: Stack, evidence: Evidence) -> Finding | None:
         return None
     name = min(ends, key=lambda server: ends[server])
     day, left = datetime.fromtimestamp(ends[name], UTC), time_left(ends[name] - evidence.time)
-    return Finding(f"the certificate of {_service(name)} ends in {left}, on {day:%Y-%m-%d}")
+    return Finding(f"the certificate of {_service(name)} expires in {left}, on {day:%Y-%m-%d}")
 
 
 def time_left(seconds: float) -> str:

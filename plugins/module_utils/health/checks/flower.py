@@ -22,7 +22,10 @@ def old_start_line(stack: Stack, evidence: Evidence) -> Finding | None:
     """A Flower was started with Celery's options behind the word `flower`, where they are ignored."""
     for process in evidence.processes:
         if match := MISPLACED.search(process["command"]):
-            wrong = f"Flower (process {process['pid']}) was started with `{match['option']}` behind `flower`"
+            wrong = (
+                f"Flower (process {process['pid']}) was started with `{match['option']}` after the word "
+                "`flower`"
+            )
             return Finding(wrong, (process["command"],), service=service_of(process) or _service(stack))
     return None
 

@@ -73,7 +73,7 @@ def command_not_found(stack: Stack, evidence: Evidence) -> Finding | None:
         f"a new shell of `{caller['user']}` does not find `{caller['tool']}`",
         (f"`{caller['shell']}` has PATH={caller['lacking']}",),
         subject=caller["user"],
-        why="its startup files set PATH anew, or do not add the directory of the servers' tools",
+        why="its startup files overwrite PATH, or do not add the directory of the servers' tools",
     )
 
 
@@ -121,9 +121,9 @@ def unfinished_run(stack: Stack, evidence: Evidence) -> Finding | None:
     if not (changes or is_first or (not run["whole"] and not run["at_work"])):
         return None
     began = time.strftime("%H:%M on %d %B", time.localtime(evidence.time - run["age"]))
-    who = f"`{run['user']}` on `{run['machine']}` began it at {began}, in `{run['checkout']}`"
+    who = f"`{run['user']}` on `{run['machine']}` started it at {began}, in `{run['checkout']}`"
     who += ", and it may still be running" if run["at_work"] else ""
-    wrong = f"the last `{run['verb']}` did not end on this host"
+    wrong = f"the last `{run['verb']}` did not finish on this host"
     command = "./inv deploy" if run["verb"] == "deploy" else ""
     return Finding(wrong, (who, *_first_lines(changes)), command=command, harmless=not changes)
 
@@ -161,7 +161,7 @@ def daemon_as_root(stack: Stack, evidence: Evidence) -> Finding | None:
     daemons = evidence.facts["by_hand"]
     if not daemons:
         return None
-    return Finding(daemons[0]["message"], tuple(f"to end it: {daemon['hint']}" for daemon in daemons))
+    return Finding(daemons[0]["message"], tuple(f"to stop it: {daemon['hint']}" for daemon in daemons))
 
 
 def intrusion(stack: Stack, evidence: Evidence) -> Finding | None:

@@ -61,7 +61,7 @@ def kill_count(evidence: Evidence) -> str:
     memory = NO_MEMORY | evidence.status["memory"]
     where = "" if memory["are_kills_own"] else ", in this container or outside of it"
     kills = counted(memory["kills"], "out-of-memory kill")
-    return f"the kernel counts {kills} since its boot{where}" if memory["kills"] else ""
+    return f"the kernel has counted {kills} since boot{where}" if memory["kills"] else ""
 
 
 def _counts(kill: Kill, evidence: Evidence) -> bool:

@@ -27,7 +27,9 @@ def fork_safety(stack: Stack, evidence: Evidence) -> Finding | None:
     """macOS kills the child processes of a worker that forks while one of Apple's frameworks is in use."""
     for worker in stack.app.workers:
         if log_line := evidence.last_line(worker.service, UNSAFE):
-            return Finding(f"macOS ends the processes of {worker.service} as they fork", (log_line,))
+            return Finding(
+                f"macOS kills the child processes of {worker.service} after they fork", (log_line,)
+            )
     return None
 
 

@@ -19,7 +19,8 @@ def lock_stuck(stack: Stack, evidence: Evidence) -> Finding | None:
         if (lock["idle"] or 0) >= COUNT_DELAY and _is_idle(stack, evidence):
             until = "for ever" if lock["left"] == FOR_EVER else f"for {lock['left']} s more"
             return Finding(
-                f"celery_once keeps the task `{lock['task']}` locked {until}, and nothing is queued or runs",
+                f"celery_once keeps the task `{lock['task']}` locked {until}, although it is neither queued "
+                "nor running",
                 (f"database {lock['database']}: a key qo_{lock['task']}…",),
             )
     return None

@@ -83,7 +83,8 @@ def _alarm(stack: Stack, alarm: str, nodes: Sequence[Node]) -> Finding:
     hosts = " and ".join(_host_of(stack, node) for node in raising)
     where = f" on {hosts}" if hosts and max(len(nodes), len(stack.brokers)) > 1 else ""
     return Finding(
-        f"RabbitMQ{where} has its {alarm} alarm and blocks publishers{_at_limit(alarm, raising or nodes)}",
+        f"RabbitMQ{where} has raised its {alarm} alarm and blocks "
+        f"publishers{_at_limit(alarm, raising or nodes)}",
         _variable_of(stack, kind),
         subject=alarm,
         command=_free_disk(hosts) if kind == "disk" and stack.brokers else "",
@@ -140,8 +141,8 @@ def consumer_timeout(stack: Stack, evidence: Evidence) -> Finding | None:
         return None
     log_line = evidence.last_line(BROKER, "timed out waiting for a consumer acknowledgement")
     return Finding(
-        f"`consumer_timeout = {text}` in rabbitmq.conf ends tasks that run longer than "
-        f"{int(text) / 1000:g} s, and the longest task may take {stack.app.longest_task} s",
+        f"`consumer_timeout = {text}` in rabbitmq.conf interrupts tasks that run longer than "
+        f"{int(text) / 1000:g} s, but the longest task may take {stack.app.longest_task} s",
         (log_line,),
     )
 
@@ -158,14 +159,15 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
         return None
     for node in evidence.broker_details["nodes"]:
         if partitions := (NO_NODE | node)["partitions"]:
-            return Finding(f"`{node['name']}` and {', '.join(partitions)} went on without each other")
+            return Finding(
+                f"`{node['name']}` and {', '.join(partitions)} are separated by a network partition"
+            )
     # With Khepri, the store of RabbitMQ 4.2 and later, nothing pauses: the node goes on answering.
     running = [node.name for node in evidence.broker.nodes if node.running]
     if running and len(stack.brokers) > 2 and len(running) * 2 <= len(stack.brokers):
         return Finding(
-            f"{', '.join(f'`{name}`' for name in running)} sees none of the other nodes: "
-            f"{len(running)} of {len(stack.brokers)} are no majority, "
-            "and nothing can be declared or confirmed",
+            f"{', '.join(f'`{name}`' for name in running)} sees none of the other nodes: {len(running)} of "
+            f"{len(stack.brokers)} are not a majority, so no queue can be declared and no message confirmed",
             patience=STALLED,
         )
     if not evidence.broker_details["fault"]:
@@ -186,7 +188,7 @@ def drained(stack: Stack, evidence: Evidence) -> Finding | None:
     if not evidence.broker.drained and (not log_line or "revived" in log_line):
         return None
     return Finding(
-        "the broker is drained: it takes no clients, and has stopped its members of queues", service=BROKER
+        "the broker is drained: it accepts no clients, and has stopped its queue replicas", service=BROKER
     )
 
 
@@ -247,8 +249,8 @@ def vhost_missing(stack: Stack, evidence: Evidence) -> Finding | None:
             by_hand=True,
         )
     known = [vhost["name"] for vhost in evidence.broker_details["vhosts"]]
-    what = f"the user `{user}` may not enter it" if vhost in known else "it does not exist"
-    return Finding(f"the virtual host `{vhost}` is closed to the application: {what}", (login["text"],))
+    what = f"the user `{user}` has no access to it" if vhost in known else "it does not exist"
+    return Finding(f"the application cannot use the virtual host `{vhost}`: {what}", (login["text"],))
 
 
 def permission_missing(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -278,7 +280,8 @@ def inequivalent_arg(stack: Stack, evidence: Evidence) -> Finding | None:
         if name in declared and queue.type not in ("", stack.app.queue_type):
             lines = (evidence.last_line(service, "inequivalent arg") for service in evidence.services)
             found = Finding(
-                f"the queue `{name}` is of type {queue.type}, workers declare it as {stack.app.queue_type}",
+                f"the queue `{name}` is of type {queue.type}, but workers declare it as "
+                f"{stack.app.queue_type}",
                 (next(filter(None, lines), ""),),
                 subject=QUEUE + name,
             )

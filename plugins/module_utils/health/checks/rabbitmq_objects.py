@@ -48,7 +48,7 @@ def transient_queues(stack: Stack, evidence: Evidence) -> Finding | None:
     consumed = {name for name, queue in evidence.broker.queues_of(stack.app.vhost).items() if queue.consumers}
     for worker in (worker for worker in stack.app.workers if not consumed.issuperset(worker.queues)):
         if log_line := evidence.last_line(worker.service, f"Feature .{TRANSIENT_QUEUES}"):
-            wrong = f"RabbitMQ refuses the queues of `{worker.service}` for commands and events"
+            wrong = f"RabbitMQ refuses to create the remote control and event queues of `{worker.service}`"
             return Finding(wrong, (log_line,), command=PERMIT if "rabbitmq-server" in stack.managed else "")
     return None
 
@@ -70,12 +70,15 @@ def queue_down(stack: Stack, evidence: Evidence) -> list[Finding]:
     running = {node.name for node in evidence.broker.nodes if node.running}
     return [
         Finding(
-            f"{queue_phrase(names)} {'are' if names[1:] else 'is'} down with RabbitMQ on"
-            f" {hosts.get(node, node)}, and no other broker has a copy",
+            f"{queue_phrase(names)} {'are' if names[1:] else 'is'} down with RabbitMQ on "
+            f"{hosts.get(node, node)}, and no other broker has a replica",
             subject=subject_of(stack, QUEUE, names[0]),
             command="./inv restart rabbitmq"
             if node in running
-            else f"./inv status   # start {hosts.get(node, node)} and its RabbitMQ; the tasks are kept there",
+            else (
+                f"./inv status   # start {hosts.get(node, node)} and its RabbitMQ; the tasks are still "
+                "stored there"
+            ),
             harmless=names == [stack.app.dead_letters],
             patience=STALLED,
         )
@@ -87,8 +90,10 @@ def classic_queues(stack: Stack, evidence: Evidence) -> Finding | None:
     """A cluster has classic queues, which only `doctor` reports, or their conversion has stopped."""
     queues = evidence.broker.queues_of(stack.app.vhost).values() if evidence.speaks_for(stack) else ()
     if moved := sum(queue.ready for queue in queues if queue.name.startswith(CONVERTING)):
-        wrong = f"{tasks_wait(moved)} in temporary queues, since a conversion to quorum queues has not ended"
-        return Finding(wrong, command="./inv up --full   # goes on with it", patience=LONG)
+        wrong = (
+            f"{tasks_wait(moved)} in temporary queues, since a conversion to quorum queues has not finished"
+        )
+        return Finding(wrong, command="./inv up --full   # resumes the conversion", patience=LONG)
     names = [queue.name for queue in _classic_queues(stack, evidence)]
     if not names or len(stack.brokers) < 2 or not evidence.broker.is_full:
         return None

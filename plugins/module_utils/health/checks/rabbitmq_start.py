@@ -75,8 +75,8 @@ def without_database(evidence: Evidence) -> Finding | None:
     if broker["status"] != UNAUTHORIZED or not login or login["code"] != -1 or "timed out" in login["text"]:
         return None
     return Finding(
-        "RabbitMQ runs, and cannot check any login", (broker["fault"], f"AMQP: {login['text']}"),
-        service=BROKER, why="its database has ended, as after a full disk", by_hand=True,
+        "RabbitMQ is running, but cannot authenticate any user", (broker["fault"], f"AMQP: {login['text']}"),
+        service=BROKER, why="its internal database has crashed, for example after a full disk", by_hand=True,
         command=f"./inv restart {BROKER}",
     )  # fmt: skip
 
@@ -169,7 +169,10 @@ def configuration_invalid(stack: Stack, evidence: Evidence) -> Finding | None:
 def feature_flags(stack: Stack, evidence: Evidence) -> Finding | None:
     """The data come from a RabbitMQ that is too old for a direct upgrade to the installed version."""
     pattern = r"Feature flags: `(\w+)`: required feature flag not enabled"
-    wrong = "the data of an older RabbitMQ lack the feature flag `{}`, which the installed one requires"
+    wrong = (
+        "the data was written by an older RabbitMQ without the feature flag `{}`, which the installed "
+        "version requires"
+    )
     return cannot_start(evidence, pattern, wrong) or cannot_start(
         evidence, r"disabled_(?:required|mandatory)_feature_flag,\s*'?([\w.]+)", wrong
     )
@@ -185,7 +188,11 @@ def new_series(stack: Stack, evidence: Evidence) -> Finding | None:
     if upgrade_refusal(old, new):
         wrong = f"apt offers RabbitMQ {new}, which cannot open the data of the installed {old}"
         command = "./inv rebuild   # the steps are in docs/upgrading.md"
-    line = "apt keeps it back" if broker["is_held"] else "an upgrade of the host's packages would install it"
+    line = (
+        "apt holds this upgrade back"
+        if broker["is_held"]
+        else "an upgrade of the host's packages would install it"
+    )
     return Finding(wrong, (line,), own=True, harmless=True, command=command, by_hand=True)
 
 

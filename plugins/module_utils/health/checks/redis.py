@@ -71,7 +71,9 @@ def file_owner(stack: Stack, evidence: Evidence) -> Finding | None:
     if not log_line:
         return None
     wrong = evidence.drift("redis", "file", "tree", "directory")
-    return Finding(wrong[0] if wrong else "Redis may not read a file that it needs to start", (log_line,))
+    return Finding(
+        wrong[0] if wrong else "Redis has no permission to read a file that it needs to start", (log_line,)
+    )
 
 
 def bind_unavailable(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -147,7 +149,7 @@ def misconf(stack: Stack, evidence: Evidence) -> Finding | None:
     log_line = evidence.last_line(
         REDIS, "for saving:|Can't save in background|Error writing to the AOF|[Ss]hort write"
     )
-    wrong = f"Redis takes no writes: its last {WRITES[failed[0]]} failed ({failed[0]}:err)"
+    wrong = f"Redis refuses writes: its last {WRITES[failed[0]]} failed ({failed[0]}:err)"
     return Finding(wrong, (log_line,), service=REDIS)
 
 
@@ -190,7 +192,7 @@ def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
     policy = evidence.redis.maxmemory_policy
     if REDIS in stack.managed and policy.startswith("allkeys"):
         lost = "results" if stack.has_amqp else "tasks and results"
-        wrong = f"Redis may throw {lost} away: maxmemory-policy is `{policy}`"
+        wrong = f"Redis may evict {lost}: maxmemory-policy is `{policy}`"
         # `doctor` and `status` name it; a provider's standing setting is nothing to wake anybody for.
         return Finding(wrong, harmless=True, by_hand=True, patience=NEVER)
     # A policy that the inventory declares is no problem; `smoke` warns of its risk.
@@ -198,7 +200,7 @@ def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
         return None
     evicted = evidence.redis_details["info"].get("evicted_keys", "?")
     return Finding(
-        f"Redis may throw results away: maxmemory-policy is `{policy}`, not `noeviction`",
+        f"Redis may evict results: maxmemory-policy is `{policy}`, not `noeviction`",
         (f"evicted_keys:{evicted}", f"maxmemory:{evidence.redis.maxmemory}"),
     )
 
@@ -264,7 +266,7 @@ def visibility_timeout(stack: Stack, evidence: Evidence) -> Finding | None:
             needed = HOUR * math.ceil(wait / HOUR)
             return Finding(
                 f"a countdown task waits {wait / 60:.0f} minutes at a worker: after {timeout / 60:.0f} "
-                "another worker gets it too, and it runs twice",
+                "minutes another worker gets it too, and it runs twice",
                 (held,),
                 lines=f"stack_longest_countdown: {needed}" if not stack.has_amqp else "",
             )
@@ -272,8 +274,8 @@ def visibility_timeout(stack: Stack, evidence: Evidence) -> Finding | None:
         # Report it at half of the timeout, before the task runs a second time.
         if age > timeout / 2:
             return Finding(
-                f"a task that a worker took {age / 60:.0f} minutes ago is not acknowledged: "
-                f"after {timeout / 60:.0f} it runs once more",
+                f"a task that a worker took {age / 60:.0f} minutes ago is not acknowledged: after "
+                f"{timeout / 60:.0f} minutes it will run again",
                 (held,),
             )
     return None

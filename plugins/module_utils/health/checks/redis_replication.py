@@ -24,9 +24,7 @@ def sentinel_quorum(stack: Stack, evidence: Evidence) -> Finding | None:
     if len(answering) > len(answers) // 2 or _first(answering or list(answers)) != evidence.host:
         return None
     silent = tuple(f"{host}: {answer['fault']}" for host, answer in answers.items() if has_fault(answer))
-    return Finding(
-        f"{len(answering)} of {len(answers)} sentinels answer: nobody can take over from the master", silent
-    )
+    return Finding(f"{len(answering)} of {len(answers)} sentinels answer, so no failover is possible", silent)
 
 
 def sentinel_disagreement(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -53,10 +51,10 @@ def masters(stack: Stack, evidence: Evidence) -> Finding | None:
     master_hosts = [host for host, node in nodes.items() if node["role"] == "master"]
     lines = tuple(f"{host}: {node['role']} {node['master']}".rstrip() for host, node in nodes.items())
     if not master_hosts and _first(list(nodes)) == evidence.host:
-        return Finding("no Redis is master: none takes writes", lines)
+        return Finding("no Redis server is the master, so none accepts writes", lines)
     elected = _elected_master(stack, evidence)
     if len(master_hosts) > 1 and evidence.host in master_hosts and elected != evidence.host:
-        log_line = f"the sentinels say {elected}" if elected else "no sentinel says which is meant"
+        log_line = f"the sentinels say {elected}" if elected else "no sentinel names a master"
         return Finding(f"Redis on {evidence.host} is a master too, and {log_line}", lines)
     return None
 
@@ -67,9 +65,9 @@ def read_only_replica(stack: Stack, evidence: Evidence) -> Finding | None:
         return None
     is_own = REDIS not in stack.managed and not stack.found
     return Finding(
-        f"Redis takes no writes: it is a replica of {evidence.redis.master}",
+        f"Redis refuses writes: it is a replica of {evidence.redis.master}",
         service=REDIS,
-        why="it has got the command REPLICAOF" if is_own else "its address is that of a replica",
+        why="it has received the command REPLICAOF" if is_own else "its address is that of a replica",
         command="./inv restart redis-server" if is_own else "./inv help redis/read_only_replica",
         by_hand=True,
     )

@@ -35,14 +35,12 @@ def down(evidence: Evidence, service: str) -> Finding | None:
     kills = (kill_count(evidence),) if is_kill(reason) else ()
     found = Finding(f"{service} is {state['state']}{reason}", kills, service=service, is_symptom=True)
     if evidence.crashes(service):
-        return replace(
-            found, wrong=f"{service} is crashing{reason} (started again {state['restarts']} times)"
-        )
+        return replace(found, wrong=f"{service} is crashing{reason} (restarted {state['restarts']} times)")
     if state["state"] == "missing":
         return replace(found, command="./inv up", by_hand=True)
     if state["reason"] == "its unit is masked":
         unit = state["unit"] or service
-        command = f"sudo systemctl unmask {unit} && ./inv up   # the first on {evidence.host}"
+        command = f"sudo systemctl unmask {unit} && ./inv up   # run the first command on {evidence.host}"
         return replace(found, command=command, by_hand=True, own=True, is_symptom=False)
     if state["state"] == "starting":
         # After a boot, a server may need minutes for its data.
@@ -57,7 +55,7 @@ def hang_finding(evidence: Evidence, service: str) -> Finding | None:
     """The finding for a service whose process runs, and is frozen or fails its supervisor's health check."""
     state = evidence.service(service)
     if state["frozen"]:
-        wrong = f"{service} is frozen: a signal has stopped process {state['pid']}"
+        wrong = f"{service} is frozen: a signal has suspended process {state['pid']}"
     elif state["state"] == "unhealthy":
         wrong = f"{service} is unhealthy{': ' + state['reason'] if state['reason'] else ''}"
     else:
@@ -81,7 +79,7 @@ def server_finding(evidence: Evidence, service: str, fault: str, *, is_closed: b
         is_fixed = state["frozen"] and not state["container"]
         return replace(
             found,
-            why="its process does nothing",
+            why="its process does not respond",
             command="" if is_fixed else found.command,
             by_hand=not is_fixed,
         )

@@ -72,7 +72,7 @@ def _not_restarted(later: list[str]) -> list[dict[str, str]]:
     """
     if not later:
         return []
-    message = f"nothing was restarted on {', '.join(later)}, whose turn was to come"
+    message = f"nothing was restarted on {', '.join(later)} yet"
     hint = "./inv up   # continues with them, once the host that failed is repaired"
     return [{"message": message, "hint": hint}]
 

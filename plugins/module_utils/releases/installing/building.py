@@ -94,7 +94,7 @@ class Build:
         line = f"celery_app_writable: [{', '.join([*self.steps.writable, *named])}]"
         for name, task in sorted(left.items()):
             has_code = data_folders.has_code(release / name)
-            place = "beside its code" if name == "." else f"to `{name}`"
+            place = "inside the project's folder" if name == "." else f"to `{name}`"
             yield {
                 "message": f"the task {task} writes {place}, which is read-only in a release",
                 "hint": "let the task write below $RABBITRY_DATA" if has_code else line,
@@ -119,8 +119,13 @@ class Build:
         linked = self.folders.link(folders, single)
         self.linked += linked
         if new := [f"`{name}`" for name in linked if not self.folders.was_linked(name)]:
-            message = f"the application writes to {', '.join(new)} beside its code"
-            self.notes.append({"message": f"{message}: kept in {self.folders.data} from now on", "hint": ""})
+            message = f"the application writes to {', '.join(new)} inside the project's folder"
+            self.notes.append(
+                {
+                    "message": f"{message}; from now on these files are stored in {self.folders.data}",
+                    "hint": "",
+                }
+            )
         return imported
 
     def _collect(self, static: StaticFiles, is_due: bool) -> list[str]:
@@ -149,8 +154,8 @@ class Build:
                 self._run([command], Path(static["root"]))
         except DeploymentError as error:
             error.hint = (
-                "put what has to come first, or `collectstatic` with your options, into "
-                "celery_app_build_commands; `celery_app_collectstatic: false` leaves it out"
+                "put any commands that must run first, or `collectstatic` with your own options, into "
+                "celery_app_build_commands; `celery_app_collectstatic: false` skips it"
             )
             error.result.pop("missing", "")
             if self.steps.has_programs:

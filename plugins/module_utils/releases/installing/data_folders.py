@@ -96,7 +96,8 @@ class DataFolders:
         for name in inside:
             if has_code(self.release / name):
                 raise DeploymentError(
-                    f"celery_app_writable has `{name}`, a folder with Python modules, which stay read-only",
+                    f"celery_app_writable has `{name}`, but that folder contains Python modules, which must "
+                    "stay read-only",
                     f"name a folder in it, or a single file, such as `{name}/upload`",
                 )
         single = [name for name in inside if (self.release / name).is_file()]
@@ -145,7 +146,7 @@ class DataFolders:
                 self._take_over(data, name)
         except OSError as error:
             raise DeploymentError(
-                f"the folder `{name}` cannot be kept in {data}: {error.strerror}: `{error.filename}`",
+                f"the folder `{name}` cannot be stored in {data}: {error.strerror}: `{error.filename}`",
                 f"sudo ls -la {data / name}",
             ) from error
 

@@ -49,7 +49,7 @@ def check_programs(commands: Iterable[str | Sequence[str]], environment: Path) -
             raise DeploymentError(
                 f"the program `{program}` is neither in the application's environment "
                 f"nor on host {socket.gethostname()}",
-                f"add the package that brings `{program}` to the application's packages",
+                f"add the package that provides `{program}` to the application's packages",
                 missing=program.removesuffix("-serve"),
             )
 
@@ -84,7 +84,7 @@ def try_in_use(
         raise DeploymentError(
             f"release {digest[:SHORT]} stays on host {socket.gethostname()}, and does not work with the new "
             f"settings: {error.message}",
-            f"{replacing}   # installs the source with them; or undo the change of the settings",
+            f"{replacing}   # installs the current source with the new settings; or undo your change to them",
             error.log,
         ) from error
     return {"changed": False}

@@ -178,7 +178,10 @@ def _broker_notes(imported: Imported, earlier: Note) -> list[dict[str, str]]:
         (report or {}).get("project", {}).get("old_broker")
         for report in (earlier.get("report"), imported.report)
     )
-    message = f"the workers' broker is not {now}: senders outside the stack need `./inv env`"
+    message = (
+        f"the workers do not use the broker {now}: producers outside the stack need the address that `./inv "
+        "env` prints"
+    )
     return [{"message": message, "hint": ""}] if now and now != before else []
 
 

@@ -76,7 +76,7 @@ def import_naming_missing_variables(
                 if not more:
                     # Placeholders that change nothing are for no variables.
                     names = names[:before] if is_same else names
-                    stopped = f"; with placeholders it ends with: {error.cause or error}"
+                    stopped = f"; with placeholder values it fails with: {error.cause or error}"
                     break
                 last, before = error.cause, len(names)
                 names += more

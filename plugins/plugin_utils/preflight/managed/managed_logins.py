@@ -96,9 +96,9 @@ def judge_replaced(
     """
     return [
         Fault(
-            f"`{variable}` is set, and host {host} of the group `{GROUPS[variable]}` has the stack's own "
-            f"{NAMES[server]}. Only one of them can be the stack's",
-            f"remove `{variable}`; or, to leave that {NAMES[server]} and what it holds, remove the group "
+            f"`{variable}` is set, but host {host} in the group `{GROUPS[variable]}` already runs the "
+            f"stack's own {NAMES[server]}. The stack can use only one of them",
+            f"remove `{variable}`; or, to stop using that {NAMES[server]} and its data, remove the group "
             f"`{GROUPS[variable]}` from {inventory}",
         )
         for server, variable in VARIABLES.items()
@@ -146,11 +146,14 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
             message = f"other versions of Python refuse the certificate of {server} at {address}: {text}"
             return Fault(message, f"write the root CA as `stack_managed_ca`, or have it issued again{theirs}")
         case "transient":
-            message = f"{server} at {address} refuses the queues by which Celery before 5.7 controls workers"
+            message = (
+                f"{server} at {address} refuses to create the remote control queues that Celery before 5.7 "
+                "needs"
+            )
             return Fault(message, f"{PERMIT}{theirs}")
         case "limit":
             message = f"{server} at {address} has reached a limit: {text}"
-            return Fault(message, f"raise the limit, or end clients that are not needed{theirs}")
+            return Fault(message, f"raise the limit, or stop clients that are not needed{theirs}")
         case "login" if one["server"] == RABBITMQ and url_user not in (None, user):
             message = f"{server} at {address} refuses user `{user}`, who is not the one in `{variable}`"
             hint = "write a login that it knows as the application's `stack_user` and `stack_app_password`"
@@ -166,7 +169,7 @@ def _fault(one: ManagedFault, host: str, url_user: str | None) -> Fault:
             message = f"{server} at {address} denies user `{user}` the virtual host `{one['vhost']}`: {text}"
             return Fault(message, f"{missing}{rights}{theirs}")
         case "right":
-            message = f"user `{user or 'default'}` lacks a right at {server} ({address}): {text}"
+            message = f"user `{user or 'default'}` lacks a permission at {server} ({address}): {text}"
             grant = (
                 rights if one["server"] == RABBITMQ else f"redis-cli ACL SETUSER {account} on '~*' '&*' +@all"
             )
@@ -184,7 +187,7 @@ def judge_objects(answer: Mapping[str, Any], address: str, path: Path) -> tuple[
     hint = f"sudo rabbitmqctl import_definitions {path.name}{theirs}: give them {path}"
     faults = [
         Fault(
-            f"{what} at {address} is another one than the stack declares: {why}",
+            f"{what} at {address} differs from the one that the stack declares: {why}",
             f"delete it there, or name another one in the inventory{theirs}",
         )
         for what, why in answer["differs"].items()
@@ -199,6 +202,6 @@ def judge_objects(answer: Mapping[str, Any], address: str, path: Path) -> tuple[
         message = f"the stack's accounts may not bind its queues at {address}: {len(bindings)} may be missing"
         notes.append(Fault(message, hint))
     if answer["unseen"]:
-        message = f"whether RabbitMQ at {address} keeps tasks that workers refuse for good is unknown"
+        message = f"it is not known whether RabbitMQ at {address} keeps tasks that workers reject"
         notes.append(Fault(f"{message}: {answer['unseen']}", hint))
     return faults, notes

@@ -13,7 +13,7 @@ from ...schema.app_types import App
 # What cannot be done without each use of module_utils/probe/managed_redis.py. The stack needs the first.
 NEEDED = {
     "results": "store results",
-    "chords": "end chords",
+    "chords": "complete chords",
     "tasks": "carry tasks",
     "ticks": "check whether beat runs",
     "beats": "let several beats take turns",
@@ -78,7 +78,9 @@ def judge(
         (faults if is_cluster_broker else unfit).append(_refusal_fault(needed))
     if (left_out := [fault for fault in seen if fault.get("use") in DISPENSABLE]) and not faults:
         lines = tuple(f"{DISPENSABLE[fault['use']]}: {_lacks(fault)}" for fault in left_out)
-        message = f"the stack works without what Redis at {left_out[0]['address']} refuses"
+        message = (
+            f"Redis at {left_out[0]['address']} refuses some commands, so these features are unavailable"
+        )
         notes.append(Fault(message, _remedy(left_out), lines))
     return faults, notes
 

@@ -142,7 +142,7 @@ def test_a_configuration_with_the_callbacks_of_earlier_releases_runs(tmp_path: P
     ("stdout", "stderr", "reason"),
     [
         ("", "Traceback (most recent call last):\nTypeError: no number\n", "TypeError: no number"),
-        ("7\n", "", "it ended with status 1 and without a result"),
+        ("7\n", "", "it exited with status 1 and without a result"),
     ],
 )
 def test_a_module_without_a_result_has_failed(stdout: str, stderr: str, reason: str) -> None:

@@ -53,8 +53,8 @@ def test_the_parts_of_an_address(url, places, password) -> None:
     ("url", "runs_on", "words"),
     [
         ("postgresql://", "hosts", "names no database yet"),
-        (f"postgresql://u:{SECRET}/x@db/shop", "hosts", "its password is not quoted"),
-        (f"postgresql://u:12#{SECRET}@db/shop", "hosts", "its password is not quoted"),
+        (f"postgresql://u:{SECRET}/x@db/shop", "hosts", "its password is not percent-encoded"),
+        (f"postgresql://u:12#{SECRET}@db/shop", "hosts", "its password is not percent-encoded"),
         (f"postgresql://u:{SECRET}@localhost/shop", "compose", "in a container is the container itself"),
     ],
 )
@@ -84,7 +84,7 @@ def test_a_port_that_nobody_listens_on() -> None:
     [
         ("shop:a@localhost/shop", "refused", "sudo systemctl start postgresql"),
         ("shop:a@localhost/shop", "login", "correct the user and the password in `stack_app_database_url`"),
-        ("shop:a@localhost/shop", "", "mend what the error names at the database"),
+        ("shop:a@localhost/shop", "", "fix this error in the database"),
         ("", "refused", "sudo systemctl start postgresql"),
         ("", "login", ""),
         ("shop:other@localhost/shop", "login", ""),

@@ -140,7 +140,7 @@ def test_a_file_drifts_by_content_mode_owner_and_absence(tmp_path: Path) -> None
     path.chmod(0o640)
     facts = {"sha256": files.digest(b"x\n"), "mode": "0640", "user": USER, "group": GROUP}
     assert differences.drift(entry("file", path, **facts)) is None
-    assert differences.drift(entry("file", path, **facts | {"sha256": "0"})) == f"`{path}` has other content"
+    assert differences.drift(entry("file", path, **facts | {"sha256": "0"})) == f"`{path}` has been modified"
     assert (
         differences.drift(entry("file", path, **facts | {"mode": "0600"}))
         == f"`{path}` has mode `0640`, not `0600`"
@@ -150,7 +150,7 @@ def test_a_file_drifts_by_content_mode_owner_and_absence(tmp_path: Path) -> None
         == f"`{path}` has user `{USER}`, not `nobody9`"
     )
     path.unlink()
-    assert differences.drift(entry("file", path, **facts)) == f"`{path}` is gone"
+    assert differences.drift(entry("file", path, **facts)) == f"`{path}` is missing"
     path.symlink_to("/etc/hostname")
     assert differences.drift(entry("file", path, **facts)) == f"`{path}` is a link and not a file"
 

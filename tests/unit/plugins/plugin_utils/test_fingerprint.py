@@ -40,7 +40,7 @@ def test_the_digest_names_what_changed() -> None:
     assert fingerprint.differences(old, fingerprint.compose({**parts, "variables": {"a": 2}})) == [
         "the variables changed since the last run"
     ]
-    assert fingerprint.differences("of another kind", old) == [
+    assert fingerprint.differences("a different kind of run", old) == [
         "the variables changed since the last run",
         "the roles and plugins changed since the last run",
     ]
@@ -85,7 +85,7 @@ def test_a_deployment_brings_an_applications_source_and_nothing_else() -> None:
     left = fingerprint.compose({"application:shop": 2, "application:news": 1, "variables": 1})
     assert deploy.digest_after_deploy(seen, now, "shop") == left
     (fault,) = deploy.judge(SEEN, "web1", sealed, "shop", APPS)
-    assert fault.message.startswith("no run of `up` was completed on host web1") and fault.hint == "./inv up"
+    assert fault.message.startswith("`up` has never completed on host web1") and fault.hint == "./inv up"
     (fault,) = deploy.judge(seen, "web1", sealed, "x", APPS)
     assert fault.message == "there is no application `x`; known: `news`, `shop`"
 
@@ -114,7 +114,7 @@ def test_a_host_is_stale_for_a_reason() -> None:
     now = fingerprint.compose({"code": "x"})
     sealed = {**SEEN, "seal": {"env": "local", "digest": now}}
     assert questions.reasons(sealed, now, full=False) == []
-    assert questions.reasons(sealed, now, full=True) == ["a full run was asked for"]
+    assert questions.reasons(sealed, now, full=True) == ["a full run was requested"]
     assert questions.reasons(SEEN, now, full=False) == ["no completed run is recorded there"]
     halfway = {**sealed, "run": {"verb": "deploy"}}
     assert questions.reasons(halfway, now, full=False) == ["the last `deploy` did not finish there"]

@@ -107,7 +107,7 @@ def test_a_host_of_an_earlier_version_keeps_none_and_they_are_asked_for(tmp_path
     host.mkdir()
     bob = checkout(tmp_path / "bob", redis="drawn")
     (fault,) = judged(bob, host)
-    assert "only the checkout knows" in fault.message and "--new-passwords" in fault.hint
+    assert "was set up from another checkout" in fault.message and "--new-passwords" in fault.hint
     assert judged(bob, host, env="") == []  # nothing was set up there
     assert judged(checkout(tmp_path / "vault"), host) == []  # the inventory gives all of them
     (bob / passwords.IN_USE).write_text("{}")
@@ -138,7 +138,10 @@ def test_containers_of_another_folder_keep_their_passwords(anna: Path, tmp_path:
     bob = checkout(tmp_path / "bob", redis="drawn")
     values = str(anna / "compose/.env")
     (fault,) = passwords.judge_contained(values, bob, "rabbitry-local")
-    assert f"`rabbitry-local` have passwords that only `{anna}` knows" in fault.message
+    assert (
+        f"`rabbitry-local` were set up from another checkout, and their passwords are in `{anna}`"
+        in fault.message
+    )
     assert f"cp -rp {anna} .state/" in fault.hint and "--new-passwords" in fault.hint
     assert passwords.judge_contained(values, anna, "rabbitry-local") == []  # an `up` that did not end
     assert passwords.judge_contained("", bob, "rabbitry-local") == []  # there are none

@@ -77,9 +77,9 @@ def test_settings_of_the_callers_ansible_do_not_change_ours(
         (
             1,
             "ERROR: Ansible could not initialize the preferred locale: unsupported locale setting",
-            "`ansible-inventory` ended with status 1: Ansible could not initialize the preferred",
+            "`ansible-inventory` exited with status 1: Ansible could not initialize the preferred",
         ),
-        (4, "[ERROR]: no vault secrets found\nmore", "ended with status 4: no vault secrets found"),
+        (4, "[ERROR]: no vault secrets found\nmore", "exited with status 4: no vault secrets found"),
         (-9, "", "`ansible-inventory` was killed by signal 9"),
         (1, "[ERROR]: Completely failed to parse inventory source x", "local.yml` is not an inventory"),
     ],
@@ -120,7 +120,7 @@ class Fake:
         ),
         ({"Status": "paused", "Paused": True}, "paused", False, ""),
         ({"Status": "exited", "Running": False}, "stopped", False, ""),
-        ({"Status": "exited", "Running": False, "ExitCode": 3}, "failed", False, "it ended with status 3"),
+        ({"Status": "exited", "Running": False, "ExitCode": 3}, "failed", False, "it exited with status 3"),
         (
             {"Status": "exited", "Running": False, "ExitCode": 137, "OOMKilled": True},
             "failed", False, "it exceeded its memory limit",

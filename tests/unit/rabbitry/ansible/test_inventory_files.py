@@ -53,10 +53,13 @@ def test_what_ansible_reads_as_it_is_meant_is_taken(environment: Environment, co
         (TEXT.encode("utf-16-be"), " is not in UTF-8 but in UTF-16"),
         (b'a: 1\nb: "c\nd: e\n', ", line 2, column 4: while scanning a quoted scalar, found unexpected end"),
         (b"a: 1\nb: [c\nd: e\n", ", line 2, column 4: while parsing a flow sequence"),
-        (b"stack_user: @x\n", ", line 1, column 13: a text that begins with `@` must be in quotes"),
-        (b"stack_user: {{ x }}\n", ", line 1, column 13: a text that begins with `{{` must be in quotes"),
+        (b"stack_user: @x\n", ", line 1, column 13: a value that begins with `@` must be in quotes"),
+        (b"stack_user: {{ x }}\n", ", line 1, column 13: a value that begins with `{{` must be in quotes"),
         (b"stack_user: x\x07\n", ", line 1, column 14: a character 0x07"),
-        (b"- a\n", ", line 1, column 1: the file must have names with values, and begins with a list"),
+        (
+            b"- a\n",
+            ", line 1, column 1: the file must be a mapping of names to values, but begins with a list",
+        ),
     ],
 )
 def test_what_ansible_misreads_is_named_by_its_place(
@@ -90,7 +93,7 @@ def multiplying(levels: int, value: str = "x") -> str:
 @pytest.mark.parametrize(
     ("name", "text", "message"),
     [
-        ("local.yml", "a: &a [*a]", "line 1, column 8: the alias `*a` stands within its own value"),
+        ("local.yml", "a: &a [*a]", "line 1, column 8: the alias `*a` refers to itself"),
         (
             "local.yml",
             "a: " + "[" * 500 + "]" * 500,
@@ -98,7 +101,7 @@ def multiplying(levels: int, value: str = "x") -> str:
         ),
         ("local.yml", "a: " + "[" * 200_000, "more than 50 deep"),
         ("local.json", '{"a": ' * 2000 + "1" + "}" * 2000, "more than 50 deep"),
-        ("local", "a: &a {b: *a}", "within its own value"),
+        ("local", "a: &a {b: *a}", "refers to itself"),
         (
             "local.yml",
             "a0: &a0 x\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}]\n" for n in range(99)),

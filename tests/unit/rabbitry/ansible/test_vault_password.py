@@ -14,7 +14,7 @@ from rabbitry.stack.environment import Environment
 
 @pytest.mark.parametrize(
     ("given", "reason"),
-    [("", "is not set"), ("wrong", "does not give its password"), ("absent", "is not a file")],
+    [("", "is not set"), ("wrong", "does not contain the vault's password"), ("absent", "is not a file")],
 )
 @pytest.mark.ci
 def test_the_error_says_how_to_give_the_password(

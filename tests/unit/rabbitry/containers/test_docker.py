@@ -59,7 +59,7 @@ def test_lines_have_the_time_at_which_docker_got_them() -> None:
     [
         ("healthy", 0, ""),
         ("unhealthy", 0, "is unhealthy: its health check fails"),
-        ("starting", 1, "keeps ending"),
+        ("starting", 1, "keeps crashing"),
     ],
 )
 def test_a_restarted_container_is_awaited_until_its_health_is_known(monkeypatch, health, restarts, why):

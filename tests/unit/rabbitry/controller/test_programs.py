@@ -62,7 +62,7 @@ def test_the_callers_language_and_python_stay_with_the_caller(
 
 
 def test_a_program_says_how_it_ended() -> None:
-    assert programs.describe_exit(programs.run(["sh", "-c", "exit 3"]).code) == "ended with status 3"
+    assert programs.describe_exit(programs.run(["sh", "-c", "exit 3"]).code) == "exited with status 3"
     assert programs.describe_exit(programs.run(["sh", "-c", "kill -9 $$"]).code) == "was killed by signal 9"
 
 

@@ -85,7 +85,7 @@ def test_a_healthy_project_gets_no_warning_and_no_queue_of_others(tmp_path: Path
 
 def test_a_worker_without_tasks_is_named_with_the_module_that_has_them(tmp_path: Path) -> None:
     (warning,) = said(imported(tmp_path, {"shop.py": HEAD, "jobs/runner.py": OTHER}))
-    assert "know no task of the project" in warning and 'include=["jobs.runner"]' in warning
+    assert "have none of the project's tasks" in warning and 'include=["jobs.runner"]' in warning
 
 
 def test_each_fault_of_a_project_has_its_warning_at_up_and_in_doctor(tmp_path: Path) -> None:
@@ -161,7 +161,7 @@ def test_a_countdown_that_the_broker_does_not_allow_is_named(tmp_path: Path) -> 
     assert "shop.py sends a task with a countdown of 86400 s" in warning
     assert "`visibility_timeout` of 3600 s" in warning and "`stack_longest_countdown: 86400`" in warning
     (warning,) = said(report, replace(STACK, apps=(replace(STACK.app, consumer_timeout=1800),)))
-    assert "RabbitMQ ends a worker that holds a task for more than 1800 s" in warning
+    assert "RabbitMQ disconnects a worker that holds a task for more than 1800 s" in warning
     assert said(report) == []
 
 
@@ -172,7 +172,7 @@ def test_a_worker_that_is_full_of_countdowns_is_named_while_tasks_wait() -> None
         evidence = app_evidence("localhost", 0, {"app": app, "rabbitmq": {"queues": queues}})
         return checks()["application/full_of_countdowns"](STACK, evidence)
 
-    assert "`a@web1` holds 8 tasks for later and runs none, while 3 wait" in found(3, {"a@web1": 8}).wrong
+    assert "`a@web1` holds 8 countdown tasks and runs nothing, while 3 wait" in found(3, {"a@web1": 8}).wrong
     assert (found(0, {"a@web1": 8}), found(3, {}), found(3, {"b@web1": 8})) == (None, None, None)
 
 
@@ -212,7 +212,9 @@ def test_a_heartbeat_that_a_solo_worker_cannot_send_is_named(tmp_path, setting, 
     workers = [replace(worker, queues=(worker.name,)) for worker in STACK.app.workers]
     workers = [replace(worker, pool=pool) if worker.name == "math" else worker for worker in workers]
     warnings = said(report, replace(STACK, apps=(replace(STACK.app, workers=tuple(workers)),)))
-    assert len(warnings) == expected and all("`shop.train` begins again and again" in one for one in warnings)
+    assert len(warnings) == expected and all(
+        "`shop.train` is redelivered again and again" in one for one in warnings
+    )
 
 
 def test_entries_of_the_schedule_that_cannot_be_meant_are_named(tmp_path: Path) -> None:
@@ -244,7 +246,9 @@ def test_addresses_that_fail_or_are_another_application_s_are_named() -> None:
     beside = replace(shared, apps=(shared.app, replace(STACK.app, name="blog", db=1)))
     assert "uses database 1 of the stack's Redis" in warned(beside, database="1")
     assert warned(shared, database="1") == warned(beside, database="3") == ""
-    assert "the stack's Redis at 127.0.0.1:6379, by `LOCKS`: no" in warned(shared, database="2", error="no")
+    assert "the stack's Redis at 127.0.0.1:6379, as set in `LOCKS`: no" in warned(
+        shared, database="2", error="no"
+    )
     assert "`db.sqlite3`, and not that of DATABASE_URL" in warned(STACK, "db.sqlite3", database="0")
 
 

@@ -33,6 +33,10 @@ def test_the_warning_names_the_file_and_no_value(tmp_path: Path, code: str, file
     (tmp_path / ".env").write_text("SECRET=unused\n")
     (tmp_path / "stack").write_text('SECRET="of-production"\nSAME="1"\n')
     report = import_check("shop", tmp_path, Path(sys.executable), "", str(tmp_path / "stack")).report
-    expected = [f"`{file}` replaces what the stack sets for `{STACK.app.module}`: `SECRET`"] if file else []
+    expected = (
+        [f"`{file}` overrides variables that the stack sets for `{STACK.app.module}`: `SECRET`"]
+        if file
+        else []
+    )
     assert [fault.message for fault in of_project(STACK, STACK, report["project"])] == expected
     assert "of-production" not in str(report)

@@ -16,7 +16,7 @@ from rabbitry.status.health import Overview
 from tests.unit.shared.projects.under_dev import report
 from tests.unit.shared.stack.invocations import invocation
 
-REASON = "its worker ended with status 1: ModuleNotFoundError"
+REASON = "its worker exited with status 1: ModuleNotFoundError"
 
 
 @pytest.fixture

@@ -130,7 +130,8 @@ def test_the_same_code_with_other_packages_is_told_apart(screen):
 
 
 @pytest.mark.parametrize(
-    ("fault", "can_go_back"), [(CAUSE, False), (Fault("nor does the one before", kind="no_way_back"), True)]
+    ("fault", "can_go_back"),
+    [(CAUSE, False), (Fault("the previous release does not work either", kind="no_way_back"), True)],
 )
 def test_a_rollback_that_has_failed_is_not_called_done(screen, fault, can_go_back):
     said = screen(fault, can_go_back=can_go_back)

@@ -124,5 +124,5 @@ def test_a_second_change_is_refused_with_the_name_of_the_first_command(stack: En
         pytest.raises(StackError) as caught,
     ):
         playbooks.run("site", stack)
-    assert caught.value.message.startswith(f"`up` (pid {os.getpid()}) is at work")
+    assert caught.value.message.startswith(f"`up` (pid {os.getpid()}) is in progress")
     assert not list(stack.state.glob("at-work*"))

@@ -44,7 +44,7 @@ class Team(Project):
             "a new file": lambda: there_or_not(self.source / "new.py", ""),
             "the code": lambda: write(self.source / "tasks.py", f"app = '{self.new()}'"),
             "the hosts' file": self.write_hosts,
-            "a deployment that is taken back in the folder": self.deploy_and_take_back,
+            "a deployment that is rolled back in the folder": self.deploy_and_take_back,
         }
         self.write_hosts()
         (root / "linked").mkdir()
@@ -140,7 +140,7 @@ def test_random_changes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, seed: i
 def test_a_project_with_a_vault(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("OLDPWD", "/")
     team = Team(tmp_path, monkeypatch, [("env", "vault"), ("file", "linked folder")])
-    changes = ["what env reads", "a deployment that is taken back in the folder"]
+    changes = ["what env reads", "a deployment that is rolled back in the folder"]
     team.check([*changes, "the text of file in a linked folder"], is_recorded=True)
     monkeypatch.setenv("OLDPWD", "/another/terminal")
     assert all(team.short_cuts())

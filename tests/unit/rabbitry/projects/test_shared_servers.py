@@ -65,7 +65,7 @@ def test_the_default_logins_are_undone(shared: Shared, blog: Environment, refusa
 def test_a_new_password_is_not_done_until_all_log_in(blog: Environment, refusals: dict) -> None:
     refusals["shop"] = REFUSED
     for _ in range(2):
-        with pytest.raises(StackError, match="not done: `shop` cannot log in"):
+        with pytest.raises(StackError, match="incomplete: `shop` cannot log in"):
             run(blog, {"redis": "new"})
     refusals.clear()
     run(blog, {"redis": "new"})

@@ -116,7 +116,11 @@ def test_a_host_that_was_left_out_is_behind_until_it_has_the_release(hosts, caps
     assert warned(hosts, capsys) == ""
     hosts.run("deploy", "h1", work=lambda: hosts.use("b", "deploy", NAMES[1:]))
     said = warned(hosts, capsys)
-    assert "host h1 is behind since" in said and "left out of `deploy`" in said and "hint: ./inv up" in said
+    assert (
+        "host h1 has been out of date since" in said
+        and "skipped by `deploy`" in said
+        and "hint: ./inv up" in said
+    )
     hosts.run("deploy", work=lambda: hosts.use("b", "deploy", ["h1"]))
     assert "host h1 has caught up" in capsys.readouterr().out
     assert warned(hosts, capsys) == ""
@@ -126,7 +130,7 @@ def test_only_an_up_on_that_host_makes_up_for_an_up(hosts, capsys):
     hosts.run("up", "h3")
     for verb, options in (("deploy", {}), ("up", {"check": True}), ("up", {"limit": "h2"})):
         hosts.run(verb, **options)
-        assert "host h3 is behind" in warned(hosts, capsys)
+        assert "host h3 has been out of date" in warned(hosts, capsys)
     hosts.run("up", limit="h3")
     assert warned(hosts, capsys) == ""
 
@@ -152,7 +156,7 @@ def test_a_host_that_never_had_the_release_of_the_others_stays_behind(hosts, cap
         hosts.run(verb, "h1")
     hosts.run("up")
     assert "runs release a of `app`, and the other hosts run b, which h1 never had" in capsys.readouterr().err
-    assert "host h1 is behind" in warned(hosts, capsys)
+    assert "host h1 has been out of date" in warned(hosts, capsys)
 
 
 def test_a_rollback_takes_all_hosts_to_one_release(hosts):
@@ -173,7 +177,7 @@ def test_a_failed_command_marks_the_host_if_it_had_begun(hosts, capsys, has_begu
         if has_begun:
             absent.begin_change(environment)
         raise StackError("fails")
-    assert ("is behind" in warned(hosts, capsys)) is has_begun
+    assert ("has been out of date" in warned(hosts, capsys)) is has_begun
 
 
 @pytest.mark.parametrize(
@@ -227,7 +231,7 @@ FOUR = document((*NAMES, "h4"))
 def test_a_host_that_has_left_is_named_until_it_has_no_stack(hosts, capsys):
     hosts.run("up", data=FOUR)
     hosts.run("up")
-    assert "host h4 has left the inventory" in capsys.readouterr().err
+    assert "host h4 was removed from the inventory" in capsys.readouterr().err
     assert "hint: ./inv destroy --host h4" in warned(hosts, capsys)
     hosts.cleaned.add("h4")
     hosts.run("up")
@@ -239,7 +243,7 @@ def test_a_host_of_an_earlier_release_that_has_left_is_known_from_the_model(host
     environment = hosts.new_command(FOUR)
     with around(environment, invocation("up")):
         environment.stack.write_text(json.dumps(document()))
-    assert "host h4 has left the inventory" in warned(hosts, capsys)
+    assert "host h4 was removed from the inventory" in warned(hosts, capsys)
 
 
 def test_a_host_with_a_new_name_is_never_cleaned(hosts, capsys):

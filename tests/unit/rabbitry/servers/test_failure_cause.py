@@ -50,7 +50,7 @@ def _wrapped(outer: Exception, inner: Exception) -> Exception:
         ),
         (
             amqp.exceptions.PreconditionFailed("PRECONDITION_FAILED - inequivalent arg 'x-queue-type'"),
-            "rabbitmq-server has other settings than declared: inequivalent arg 'x-queue-type'",
+            "rabbitmq-server has settings that differ from the inventory: inequivalent arg 'x-queue-type'",
             "rabbitmq-server",
         ),
         (
@@ -67,12 +67,12 @@ def _wrapped(outer: Exception, inner: Exception) -> Exception:
         ),
         (
             pika.exceptions.IncompatibleProtocolError("StreamLostError: ('Transport indicated EOF',)"),
-            "rabbitmq-server hangs up at 127.0.0.1:5672",
+            "rabbitmq-server closes the connection at 127.0.0.1:5672",
             "rabbitmq-server",
         ),
         (
             kombu.exceptions.OperationalError("Server unexpectedly closed connection"),
-            "rabbitmq-server hangs up at 127.0.0.1:5672",
+            "rabbitmq-server closes the connection at 127.0.0.1:5672",
             "rabbitmq-server",
         ),
         (TimeoutError(), "rabbitmq-server does not answer at 127.0.0.1:5672", "rabbitmq-server"),

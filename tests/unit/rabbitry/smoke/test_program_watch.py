@@ -164,7 +164,7 @@ RELEASE = "/opt/rabbitry/releases/0123456789abcdef"
         ((DENIED + "'./app.log'",), "move `app.log` into a folder"),
         ((DENIED + "'/var/log/shop.log'",), f"./inv logs {NAME}"),
         (("KeyError: 'SECRET_KEY'",), f"./inv logs {NAME}"),
-        (("the tables are there",), f"./inv logs {NAME}   # a command that is meant to end belongs in"),
+        (("the tables are there",), f"./inv logs {NAME}   # a command that is meant to exit belongs in"),
     ],
 )
 def test_the_hint_for_a_crash_is_no_restart(log, hint):

@@ -60,7 +60,9 @@ def test_an_up_that_was_killed_is_known(environment: Environment) -> None:
         assert last_up.faults(environment) == []  # it is at work
         raise SystemExit  # as little is written when the machine goes down
     (fault,) = last_up.faults(environment)
-    assert fault.message.startswith("the last `up` began at ") and fault.message.endswith("has not ended")
+    assert fault.message.startswith("the last `up` started at ") and fault.message.endswith(
+        "has not finished"
+    )
     with last_up.recorded(environment, check=True) as begin:
         begin()
     assert last_up.faults(environment) == [fault]

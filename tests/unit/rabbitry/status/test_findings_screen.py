@@ -69,12 +69,12 @@ def test_verbose_has_all_that_was_taken_off(printed):
 
 
 @pytest.mark.parametrize(
-    ("ready", "waiting"), [(20, "20 tasks wait in `default`"), (0, "reserved tasks wait")]
+    ("ready", "waiting"), [(20, "20 tasks wait in `default`"), (0, "reserved tasks are waiting")]
 )
 def test_the_figures_of_a_stalled_queue_agree(printed, ready, waiting):
     lines = printed(bad_day(ready))
     text = " ".join(" ".join(lines).split())
-    assert f"stands still: {waiting} for" in text and "longest wait 6 min" in text
+    assert f"are stuck: {waiting} for" in text and "longest wait 6 min" in text
     assert marked(lines)[1] == ["default", "-", str(ready), "8", "1", "6", "min"]
 
 

@@ -119,7 +119,7 @@ def test_a_time_without_samples_is_left_open() -> None:
 
 def test_a_new_stack_says_what_it_lacks() -> None:
     read = Reader(page({}))
-    assert "No task has ended in the last hour." in read.text and "stack_watch: true" in read.text
+    assert "No task has finished in the last hour." in read.text and "stack_watch: true" in read.text
     assert "svg" not in {tag for tag, _ in read.tags}
 
 

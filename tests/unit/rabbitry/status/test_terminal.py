@@ -93,5 +93,5 @@ def test_a_narrow_table_drops_and_moves_columns_and_cuts_no_cell():
 @pytest.mark.parametrize(("delayed", "end"), [(0, "no task waits"), (32, "32 tasks wait for a countdown")])
 def test_the_first_line_agrees_with_the_row_of_countdowns(printed, delayed, end):
     lines = printed(work=work(), answer={**broker(), "delayed": {"app": delayed, "another": 5}})
-    assert lines[0] == f"local: nothing wrong; no task has ended in the last hour, {end}"
+    assert lines[0] == f"local: nothing wrong; no task has finished in the last hour, {end}"
     assert [line.split()[2] for line in lines if "(countdown)" in line] == ["32"] * bool(delayed)

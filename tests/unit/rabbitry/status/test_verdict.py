@@ -119,4 +119,4 @@ def test_a_task_that_needs_attention_is_never_nothing_wrong(look, worker):
     assert line().startswith(start + "1 running (1 overdue)")
     worker.tally.note_running([])
     tasks.kept.put_back(worker.redis, tasks.kept.Kept("shop.work", "OSError", "1", "2", "run-1"), "{}", "1")
-    assert line().startswith(start + "1 kept from a deployment")
+    assert line().startswith(start + "1 saved during a deployment")

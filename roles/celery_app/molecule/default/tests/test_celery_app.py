@@ -108,7 +108,7 @@ def test_a_command_that_fails_keeps_what_runs_and_shows_no_secret(
         celery_app_release_commands=[failing],
         celery_app_release_shared=shared,
     )
-    assert "ended with status 3" in said and "as user `celery`" in said
+    assert "exited with status 3" in said and "as user `celery`" in said
     assert "***" in said and "s3cret-token" not in said
     assert current(machine) == before
 

@@ -55,7 +55,9 @@ def test_data_is_not_left_behind(
     keep(broker, b"moved along")
     there = "/srv/other/data"
     said = refused(rabbitmq_data_dir=there)
-    assert f"would start empty in `{there}`: `/srv/broker/data` has its data" in " ".join(said.split())
+    assert f"would start without its data in `{there}`: `/srv/broker/data` has its data" in " ".join(
+        said.split()
+    )
     assert broker.api("/api/overview", "admin").status == 200
     machine.run(hint(said), seconds=120)
     assert converge(rabbitmq_data_dir=there) > 0
@@ -71,7 +73,7 @@ def test_nor_under_another_node_name(
     machine: Remote, broker: Broker, refused: Refused, converge: Converge
 ) -> None:
     said = refused(rabbitmq_node_name="rabbit@localhost")
-    assert "would start empty as `rabbit@localhost`" in " ".join(said.split())
+    assert "would start without its data as `rabbit@localhost`" in " ".join(said.split())
     assert hint(said) == "rabbitmq_node_name: hare@localhost"
     assert broker.api("/api/overview", "admin").status == 200
     assert converge() == 0

@@ -56,7 +56,7 @@ def test_data_is_not_left_behind(
 ) -> None:
     before = str(backend.setting("dir"))
     said = refused(redis_data_dir=directory)
-    assert f"would start empty in `{directory}`" in said.replace("\n", " ") and before in said
+    assert f"would start without its data in `{directory}`" in said.replace("\n", " ") and before in said
     assert backend.client().get("kept") == "yes"
     machine.run(hint(said))
     assert converge(redis_data_dir=directory) > 0

@@ -133,7 +133,7 @@ def test_another_place_to_write_to_is_refused_and_not_repaired(
     assert converge(redis_settings=weak) > 0
     backend.client().config_set("dbfilename", "authorized_keys")
     said = refused(redis_settings=weak)
-    assert "dbfilename authorized_keys" in said and "intruders" in said
+    assert "dbfilename authorized_keys" in said and "intrusion" in said
     assert backend.setting("dbfilename") == "authorized_keys"
     service("redis-server").restart()
     backend.wait_ready()

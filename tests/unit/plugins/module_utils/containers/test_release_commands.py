@@ -92,7 +92,7 @@ def test_another_image_and_another_command_run_again(
 def test_what_fails_is_told_without_secrets_and_runs_again(tmp_path: Path, docker: Docker) -> None:
     one = release(tmp_path, "fails")
     for _ in range(2):
-        with pytest.raises(DeploymentError, match="`fails` ended with status 3") as caught:
+        with pytest.raises(DeploymentError, match="`fails` exited with status 3") as caught:
             run(tmp_path, one)
     assert caught.value.log == ["it cannot, with ***"]
     assert len(docker()) == 2

@@ -75,7 +75,7 @@ def test_the_configuration_tells_where_it_will_write(tmp_path: Path, monkeypatch
     assert intrusion.of_redis(entries(config)) == []
     (tmp_path / "access.conf").write_text('DIR "/root/.ssh"\ndbfilename authorized_keys\n')
     (sign,) = intrusion.of_redis(entries(config))
-    assert "`/root/.ssh/authorized_keys`, and `/var/lib/redis` is declared" in sign.message
+    assert "`/root/.ssh/authorized_keys` instead of `/var/lib/redis`" in sign.message
     assert "chown" not in sign.hint
     assert "disconnect the host from the network" in sign.hint
 

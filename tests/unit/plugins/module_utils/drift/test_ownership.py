@@ -133,7 +133,7 @@ def test_a_run_without_changes_notices_both_and_a_redis_that_takes_no_writes(
         ("test", "tree", str(data)),
         ("test", "data", str(data)),
     ]
-    assert found[1]["why"] == "Redis at 127.0.0.1:6379 takes no writes: its last save failed"
+    assert found[1]["why"] == "Redis at 127.0.0.1:6379 refuses writes: its last save failed"
     assert len(suspicions) == 1
 
 

@@ -75,8 +75,8 @@ def start(
 
 
 MESSAGE = re.compile(
-    r"`(.+)` \(pid 900001\) runs as root, started by hand and not as the service (\S+), "
-    r"which cannot use the files that it writes"
+    r"`(.+)` \(pid 900001\) was started by hand as root, so the service (\S+) "
+    r"cannot use the files that it writes"
 )
 
 

@@ -89,7 +89,7 @@ def test_a_host_that_is_as_recorded_has_no_drift(root: Path) -> None:
 
 def test_a_changed_file_is_noticed(root: Path) -> None:
     (root.parent / "redis.conf").write_text("port 1\n")
-    assert why(root) == [f"`{root.parent / 'redis.conf'}` has other content"]
+    assert why(root) == [f"`{root.parent / 'redis.conf'}` has been modified"]
 
 
 @pytest.mark.parametrize(

@@ -44,7 +44,7 @@ HEARTBEAT, REDIS = b"\x08" + bytes(6) + b"\xce", b"+OK\r\n+PONG\r\n"
     ("answer", "fault", "is_sure"),
     [
         (AMQP + HEARTBEAT + frame(90, 31), "", True),
-        (AMQP + frame(10, 60, b"\x0blow on disk"), "it blocks all senders (low on disk)", True),
+        (AMQP + frame(10, 60, b"\x0blow on disk"), "it blocks all publishers (low on disk)", True),
         (AMQP + frame(60, 120), "rejects", True),
         (AMQP + frame(20, 40, b"\x01\x93\x0eACCESS_REFUSED"), "ACCESS_REFUSED", False),
         (REDIS + b"$-1\r\n", "", True),

@@ -158,7 +158,7 @@ def test_a_kill_explains_a_service_that_is_down_unless_that_has_another_reason()
     assert [*findings(killed(2), CRASHING)] == ["host/oom_kill"]
     assert "redis/server_down" in findings(killed(), CRASHING | {"reason": "exit status 1"})
     down = findings(killed(2, is_sure=False, are_own=False), CRASHING)["redis/server_down"]
-    assert "2 out-of-memory kills since its boot, in this container or outside" in down.evidence[-1]
+    assert "2 out-of-memory kills since boot, in this container or outside" in down.evidence[-1]
 
 
 @pytest.mark.parametrize(("waiting", "is_named"), [("1.51", True), ("0.04", False)])

@@ -35,10 +35,10 @@ def findings(services=None, **status):
             "3.10.8-1",
             "4.0.5-6",
             "3.10.8-1",
-            "cannot open the data of the installed 3.10.8|keeps it back|rebuild",
+            "cannot open the data of the installed 3.10.8|holds this upgrade back|rebuild",
         ),
         ("3.10.8-1", "4.0.5-6", "4.0.5-6", "cannot open the data|would install it|rebuild"),
-        ("4.0.5-6", "4.2.1-1", "4.0.5-6", "4.2.1 in place of 4.0.5|keeps it back|up --upgrade"),
+        ("4.0.5-6", "4.2.1-1", "4.0.5-6", "4.2.1 in place of 4.0.5|holds this upgrade back|up --upgrade"),
         ("4.0.5-6", "4.0.9-1", "4.0.9-1", ""),
         ("4.0.5-6", "3.10.8-1", "4.0.5-6", ""),
     ],
@@ -133,7 +133,12 @@ def home_with(folder, program, place="home/venvs/a"):
 
 @pytest.mark.parametrize(
     ("program", "now"),
-    [("python3.13", "now has Python 3.13"), ("", "is gone"), ("python3.11", None), ("python", None)],
+    [
+        ("python3.13", "now has Python 3.13"),
+        ("", "is no longer installed"),
+        ("python3.11", None),
+        ("python", None),
+    ],
 )
 def test_a_virtualenv_is_dead_when_its_python_is_another_or_gone(tmp_path, program, now):
     found = upgrades.new_python(home_with(tmp_path, program))

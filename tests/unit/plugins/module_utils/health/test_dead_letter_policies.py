@@ -28,7 +28,7 @@ def test_the_winning_policy_is_named_and_the_lines_fix_it_with_its_keys_kept(que
     lists.policy("cap", ".*", priority, CAP)
     first, *others = faults(lists)
     assert f"`cap` (priority {priority}) {wins} `tasks-dead-letter`" in first.message
-    assert ["looked at 20 times" in one.message for one in others] == [True] * (queue_type == "quorum")
+    assert ["read 20 times" in one.message for one in others] == [True] * (queue_type == "quorum")
     entries = yaml.safe_load(first.lines)["stack_policies"]
     assert all(CAP.items() <= one["definition"].items() for one in entries)
     lists.policies += entries

@@ -22,7 +22,7 @@ EDITED = {
     "owner": "celery_app",
     "kind": "file",
     "name": "/etc/a.env",
-    "why": "`/etc/a.env` has other content",
+    "why": "`/etc/a.env` has been modified",
 }
 NOEXEC = {"message": "`/opt` has `noexec`", "command": "sudo mount", "remark": "", "path": ""}
 DROP_IN = {"message": "`/etc/a.conf` changes it", "command": "sudo mv", "remark": "", "path": ""}

@@ -226,7 +226,7 @@ def test_a_package_that_is_on_hold_names_the_way(fake: FakeApt, apt: Apt) -> Non
 def test_a_damaged_version_that_the_mirror_has_dropped_needs_an_upgrade(fake: FakeApt, apt: Apt) -> None:
     apt.install(["redis"])
     fake.madison(MADISON)
-    with pytest.raises(PackageError, match="lacks files, and apt offers only `1:8") as failed:
+    with pytest.raises(PackageError, match="is missing files, but apt offers only `1:8") as failed:
         apt.reinstall(["redis"])
     assert failed.value.hint == "./inv up --upgrade"
 

@@ -88,10 +88,10 @@ def test_a_folder_is_made_again_and_a_file_is_left_to_its_package(machine):
     shutil.rmtree(machine.root / "log/redis")
     (machine.root / "usr/bin/redis-server").write_text("")
     (machine.root / "usr/redis/module.so").unlink()
-    assert machine.found()[0] == "`log/redis` of the package `redis-server` is gone"
+    assert machine.found()[0] == "`log/redis` of the package `redis-server` is missing"
     machine.restore()
     assert (machine.root / "log/redis").stat().st_mode & 0o777 == 0o750
-    assert [one.split()[-1] for one in machine.found()] == ["empty", "gone"]
+    assert [one.split()[-1] for one in machine.found()] == ["empty", "missing"]
 
 
 def test_what_belongs_to_others_or_was_chosen_is_left_alone(machine):

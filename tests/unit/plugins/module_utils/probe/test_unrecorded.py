@@ -48,7 +48,7 @@ def test_services_without_a_ledger_are_no_strangers_and_need_a_full_run(root: Pa
     )
     assert fault.hint.startswith("./inv up --full")
     faults, (warning,) = judge_records(facts, WANTED, is_full=True)
-    assert not faults and "`destroy` then leaves" in warning
+    assert not faults and "`destroy` will not remove" in warning
 
 
 def test_a_server_is_still_known_after_an_interrupted_repair(root: Path):

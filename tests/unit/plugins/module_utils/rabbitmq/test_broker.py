@@ -78,7 +78,7 @@ def test_another_error_is_the_brokers_own_sentence(api: Api) -> None:
 
 
 def test_a_command_that_fails_brings_its_last_lines(api: Api) -> None:
-    with pytest.raises(BrokerError, match="`rabbitmqctl import_definitions` ended with status 69") as caught:
+    with pytest.raises(BrokerError, match="`rabbitmqctl import_definitions` exited with status 69") as caught:
         broker(api.url, Commands(69)).import_document("/etc/d.json")
     assert caught.value.log == ["first", "last"]
 
@@ -169,6 +169,6 @@ def test_a_tool_runs_again_when_a_running_node_was_too_busy_for_its_connection()
 @pytest.mark.parametrize("failures", [[DOWN], [BUSY] * 3])
 def test_a_node_that_is_down_or_stays_busy_is_an_error(failures: list[tuple[int, str, str]]) -> None:
     answers = [*failures, (0, "ok", "")]
-    with pytest.raises(BrokerError, match="`rabbitmqctl status` ended with status 69"):
+    with pytest.raises(BrokerError, match="`rabbitmqctl status` exited with status 69"):
         with_tool_answers(answers).tool("rabbitmqctl", "status")
     assert len(answers) == 1

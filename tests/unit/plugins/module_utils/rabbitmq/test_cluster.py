@@ -103,7 +103,10 @@ def test_data_of_another_cluster_is_not_parted_from_it(host: Path) -> None:
     assert judge_cookie(erlang_cookie.cookie_facts(host), "NEW", "q1") == []
     data.touch()
     (fault,) = judge_cookie(erlang_cookie.cookie_facts(host), "NEW", "q1")
-    assert "host q1 has data of the RabbitMQ node `rabbit@old` and another Erlang cookie" in fault.message
+    assert (
+        "host q1 has data of the RabbitMQ node `rabbit@old` and an Erlang cookie that differs"
+        in fault.message
+    )
     assert "rabbitmq_replace_cookie: true" in fault.hint
     assert (
         judge_cookie(erlang_cookie.cookie_facts(host), "OLD", "q1")

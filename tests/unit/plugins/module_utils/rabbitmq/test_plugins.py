@@ -43,7 +43,7 @@ class Node:
         self.calls.append((name, *words))
         if self.lacks in words:
             log = ["Error:", "The following plugins were not found: " + self.lacks]
-            raise BrokerError("`rabbitmq-plugins set` ended with status 65", "", log)
+            raise BrokerError("`rabbitmq-plugins set` exited with status 65", "", log)
         before, self.names = sorted(self.names), sorted({*words[1:], *NEEDED})
         self.file.write_text("[" + ",\n ".join(words[1:]) + "].\n")
         outcome = self.unchanged if before == self.names else "stopped 1 plugins."

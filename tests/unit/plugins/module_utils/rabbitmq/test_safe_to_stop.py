@@ -38,7 +38,7 @@ def test_a_healthy_node_may_move(api: Api) -> None:
         ([NODE | {"disk_free_alarm": True}], ["raises its disk alarm"]),
         (
             [NODE | {"partitions": ["rabbit@b"]}],
-            ["the node `rabbit@a` is cut off from `rabbit@b`: a partition"],
+            ["the node `rabbit@a` is cut off from `rabbit@b` by a network partition"],
         ),
         ([NODE, {"name": "rabbit@b", "running": False}], ["the node `rabbit@b` is not running"]),
         ([NODE | {"mem_alarm": True, "disk_free_alarm": True}], ["memory", "disk"]),

@@ -299,7 +299,7 @@ def test_another_place_to_write_to_is_refused_and_predicted(monkeypatch: pytest.
     fake = Fake({**LIVE, "dir": "/root/.ssh"})
     server = serve(monkeypatch, fake)
     assert server.predict().changes == [Difference("dir", "/root/.ssh", "/srv/with blank")]
-    with pytest.raises(Different, match=r"has `dir /root/\.ssh` and `/srv/with blank` is declared"):
+    with pytest.raises(Different, match=r"has `dir /root/\.ssh` instead of `/srv/with blank`"):
         server.converge()
     assert (fake.restarts, fake.set) == (0, [])
 
@@ -307,7 +307,9 @@ def test_another_place_to_write_to_is_refused_and_predicted(monkeypatch: pytest.
 def test_what_stays_otherwise_after_a_restart_is_named(monkeypatch: pytest.MonkeyPatch) -> None:
     fake = Fake({**LIVE, "slowlog-max-len": "1"}, fixed=["slowlog-max-len"])
     fake.started_with["slowlog-max-len"] = "1"
-    with pytest.raises(Different, match="has `slowlog-max-len 1` even after a restart, and `128` is"):
+    with pytest.raises(
+        Different, match="has `slowlog-max-len 1` even after a restart, but the inventory declares `128`"
+    ):
         serve(monkeypatch, fake).converge()
 
 

@@ -107,7 +107,7 @@ def test_packing_twice_gives_the_same_members(source: Path) -> None:
 @pytest.mark.parametrize("target", ["/etc/passwd", "../outside"])
 def test_links_that_lead_out_are_refused(source: Path, target: str) -> None:
     (source / "out").symlink_to(target)
-    with pytest.raises(archive.BundleError, match=r"link `.*/out` leads out of the source"):
+    with pytest.raises(archive.BundleError, match=r"link `.*/out` points outside the source folder"):
         archive.read(source)
 
 

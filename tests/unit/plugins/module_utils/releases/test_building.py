@@ -44,7 +44,7 @@ def test_built_files_are_no_change_by_hand_and_are_put_back(host: Host) -> None:
     assert host.drifts() == []
     shutil.rmtree(host.current / "built")
     (host.current / "upload").unlink()
-    assert "built` is gone" in host.drifts()[0]
+    assert "built` is missing" in host.drifts()[0]
     host.up(build_commands=BUILD, writable=["upload"])
     assert (host.current / "built/runs").read_text() == "run\n" and (host.current / "upload/cat.png").exists()
 
@@ -54,7 +54,7 @@ def test_a_build_that_fails_leaves_what_runs_as_it_is(host: Host) -> None:
     script = 'echo half >> half; case $PATH in */venvs/two/*) echo "error: no" >&2; exit 3;; esac'
     failing = [["sh", "-c", script]]
     first = host.up(build_commands=failing)["digest"]
-    with pytest.raises(DeploymentError, match=r"the build command `sh …` ended with status 3.*error: no"):
+    with pytest.raises(DeploymentError, match=r"the build command `sh …` exited with status 3.*error: no"):
         host.up("two", build_commands=failing)
     assert (host.current / "half").read_text() == "half\n" and host.drifts() == []
     host.ships({"new.py": ""})
@@ -102,7 +102,7 @@ def test_the_inventory_may_decide_on_collectstatic(host: Host, django, given, ca
 
 def test_a_failed_collectstatic_stops_only_a_site(host: Host, django) -> None:
     host.ships({"broken": ""})
-    assert "`python -m django collectstatic …` ended" in host.up()["notes"][0]["message"]
+    assert "`python -m django collectstatic …` exited" in host.up()["notes"][0]["message"]
     with pytest.raises(DeploymentError, match="collectstatic"):
         host.up(programs=["sh"])
 
@@ -150,7 +150,7 @@ def test_folders_with_code_and_databases_that_are_only_read_stay(host: Host) -> 
     host.up()
     assert not any(one.is_symlink() for one in host.current.iterdir())
     host.ships({"new.py": ""})
-    with pytest.raises(DeploymentError, match="`media`, a folder with Python modules"):
+    with pytest.raises(DeploymentError, match="`media`, but that folder contains Python modules"):
         host.up(writable=["media"])
 
 
@@ -212,7 +212,7 @@ def test_a_link_in_the_data_gives_the_application_no_rights_of_root(host: Host) 
     (host.root / "etc").mkdir()
     (host.data / "upload").symlink_to(host.root / "etc")
     host.ships({"upload/logo": "1"})
-    with pytest.raises(DeploymentError, match=r"`upload` cannot be kept in .*Permission denied"):
+    with pytest.raises(DeploymentError, match=r"`upload` cannot be stored in .*Permission denied"):
         host.up(writable=["upload"])
     assert not list((host.root / "etc").iterdir())
 
@@ -241,7 +241,7 @@ def test_a_name_in_the_project_s_own_words_counts_if_the_variable_helps(host: Ho
     own = "assert os.environ.get('SIGNING_KEY'), 'Variable SIGNING_KEY is not provided.'\n"
     setting = "raise ValueError('The SITE_NAME setting must not be empty.')"
     host.ships({"shop.py": HERE + own + setting})
-    with pytest.raises(DeploymentError, match="with placeholders it ends with: ValueError") as error:
+    with pytest.raises(DeploymentError, match="with placeholder values it fails with: ValueError") as error:
         host.up()
     assert error.value.hint == 'celery_app_environment: {SIGNING_KEY: "…"}'
     host.ships({"shop.py": setting})

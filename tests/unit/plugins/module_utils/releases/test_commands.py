@@ -112,7 +112,7 @@ def test_a_command_that_fails_keeps_what_runs(converge: Converge, done: Path, tm
     converge(1, "python migrate.py a")
     failing = 'python -c \'import os, sys; print(os.environ["API_TOKEN"]); sys.exit("no such table")\''
     for _ in (1, 2):
-        with pytest.raises(DeploymentError, match="ended with status 1") as raised:
+        with pytest.raises(DeploymentError, match="exited with status 1") as raised:
             converge(2, "python migrate.py a", failing, "python migrate.py never")
         assert raised.value.log == ["***", "no such table"]
         assert "s3cret-token" not in f"{raised.value} {raised.value.hint}"
@@ -128,7 +128,7 @@ def test_a_command_that_fails_in_the_release_in_use_leaves_it_there(
     converge: Converge, tmp_path: Path
 ) -> None:
     converge(1)
-    with pytest.raises(DeploymentError, match="`false` ended with status 1"):
+    with pytest.raises(DeploymentError, match="`false` exited with status 1"):
         converge(1, "false")
     assert current(tmp_path) == "VERSION = 1"
     assert not converge(1)["changed"]
@@ -137,13 +137,13 @@ def test_a_command_that_fails_in_the_release_in_use_leaves_it_there(
 def test_a_command_that_takes_too_long_is_killed_with_what_it_started(
     converge: Converge, tmp_path: Path
 ) -> None:
-    with pytest.raises(DeploymentError, match="did not end within 1 s"):
+    with pytest.raises(DeploymentError, match="did not finish within 1 s"):
         converge(1, ["sh", "-c", "sleep 600 & echo waits; wait"], command_seconds=1)
     assert current(tmp_path) == ""
 
 
 def test_a_program_that_is_not_there_is_a_failure(converge: Converge) -> None:
-    with pytest.raises(DeploymentError, match="`manage-py …` ended with status 127"):
+    with pytest.raises(DeploymentError, match="`manage-py …` exited with status 127"):
         converge(1, "manage-py migrate")
 
 
@@ -238,5 +238,5 @@ def test_a_command_is_named_without_its_arguments(command: str, name: str) -> No
 
 
 def test_the_error_of_a_command_has_its_number_and_no_argument(converge: Converge) -> None:
-    with pytest.raises(DeploymentError, match=r"`false …` \(number 2 of 2\) ended"):
+    with pytest.raises(DeploymentError, match=r"`false …` \(number 2 of 2\) exited"):
         converge(1, "true", "false sesame")

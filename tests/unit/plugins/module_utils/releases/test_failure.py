@@ -202,7 +202,9 @@ def test_packages_of_the_system_are_named(tmp_path: Path, monkeypatch: pytest.Mo
     monkeypatch.setattr(libraries.versions, "manager", lambda root: "apt")
     monkeypatch.setattr(libraries.versions, "candidates", lambda root, names: {})
     said = "ImportError: failed to find libmagic.  Check your installation"
-    assert explain([said], tmp_path).hint == "celery_app_packages: [libmagic1]   # added to those that it has"
+    assert (
+        explain([said], tmp_path).hint == "celery_app_packages: [libmagic1]   # add this to the existing list"
+    )
 
 
 def test_a_missing_part_of_a_package_is_no_missing_package(tmp_path: Path) -> None:

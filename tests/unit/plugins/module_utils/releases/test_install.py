@@ -154,13 +154,21 @@ def outdated(monkeypatch: pytest.MonkeyPatch) -> set[str]:
 @pytest.mark.parametrize(
     ("change", "named", "kept"),
     [
-        (lambda shop: (shop / "shop.py").write_text("# at night"), "shop.py` has other content", "shop.py"),
-        (lambda shop: edit_unseen(shop / "billing/rates.py"), "rates.py` has other", "billing/rates.py"),
+        (lambda shop: (shop / "shop.py").write_text("# at night"), "shop.py` has been modified", "shop.py"),
+        (
+            lambda shop: edit_unseen(shop / "billing/rates.py"),
+            "rates.py` has been modified",
+            "billing/rates.py",
+        ),
         (lambda shop: (shop / "celery.py").touch(), "celery.py` was added", "celery.py"),
         (lambda shop: shutil.copytree(shop / "billing", shop / "old"), "old` was added", "old/rates.py"),
-        (lambda shop: shutil.rmtree(shop / "billing"), "billing` is gone", ""),
-        (lambda shop: (shop / "start").chmod(0o644), "start` has other", "start"),
-        (lambda shop: (shop / "latest").unlink() or (shop / "latest").mkdir(), "latest` has other", "latest"),
+        (lambda shop: shutil.rmtree(shop / "billing"), "billing` is missing", ""),
+        (lambda shop: (shop / "start").chmod(0o644), "start` has been modified", "start"),
+        (
+            lambda shop: (shop / "latest").unlink() or (shop / "latest").mkdir(),
+            "latest` has been modified",
+            "latest",
+        ),
         (
             lambda shop: shutil.rmtree(shop / "billing") or (shop / "billing").touch(),
             "billing` ",
@@ -198,13 +206,13 @@ def test_a_release_without_records_gets_them_and_is_not_touched(
     assert not home.converge()["changed"]
     assert shop.stat().st_ctime_ns == before and not outdated
     (shop / "shop.py").unlink()
-    assert drifts(home) == [f"`{home.path}/current/shop.py` is gone"]
+    assert drifts(home) == [f"`{home.path}/current/shop.py` is missing"]
 
 
 def test_the_release_in_use_is_repaired_although_the_source_has_another(home: Home, shop: Path) -> None:
     (shop / "shop.py").write_text("# at night")
     (home.root / "app/new.py").touch()
-    assert "shop.py` has other content" in home.converge(switch=False)["notes"][0]["message"]
+    assert "shop.py` has been modified" in home.converge(switch=False)["notes"][0]["message"]
     assert (shop / "shop.py").read_text() == ""
 
 

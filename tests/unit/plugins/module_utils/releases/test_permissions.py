@@ -113,6 +113,6 @@ def test_a_package_s_file_that_uv_s_cache_shares_is_repaired_and_another_s_is_no
     other.touch(0o600)
     module.unlink()
     os.link(other, module)
-    with pytest.raises(Refused, match="is a hard link"):
+    with pytest.raises(Refused, match="has more than one hard link"):
         shop.place()
     assert other.stat().st_mode & 0o777 == 0o600

@@ -109,7 +109,9 @@ def test_a_schedule_that_ends_beat_is_refused_where_beat_runs(tmp_path, closed, 
 
 
 def test_a_broker_of_the_settings_is_tried(tmp_path, running, closed):
-    with pytest.raises(DeploymentError, match=f"the broker at 127.0.0.1:{closed} .* by `broker_read_url`"):
+    with pytest.raises(
+        DeploymentError, match=f"the broker at 127.0.0.1:{closed} .* as set in `broker_read_url`"
+    ):
         tried(tmp_path, f"app.conf.broker_read_url = 'amqp://127.0.0.1:{closed}'", running)
 
 
@@ -139,7 +141,7 @@ def test_a_crontab_follows_djangos_time_zone_without_a_warning(tmp_path, closed,
 def test_a_client_with_an_address_in_pieces_needs_the_password_too(tmp_path, running, closed, client):
     code = f"CACHE = {client}(host='localhost', port={running}, password=os.getenv('KEY'))"
     with pytest.raises(
-        DeploymentError, match=r"the stack's Redis .* by `shop.CACHE`: Authentication"
+        DeploymentError, match=r"the stack's Redis .* as set in `shop.CACHE`: Authentication"
     ) as raised:
         tried(tmp_path, code, running, KEY="wrong-password")
     assert "stack_app_redis_url" in raised.value.hint and "wrong-password" not in raised.value.message

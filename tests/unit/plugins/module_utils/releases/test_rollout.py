@@ -94,7 +94,7 @@ def test_a_program_takes_a_release_back_only_if_it_did_not_fail_before(
         assert attempt.put(B, "all") and attempt.failed_before == [bot] and "beat" in attempt.replaced
         assert [note["subject"] for note in attempt.rolling.notes] == [bot]
     else:
-        assert "was taken back" in refused(attempt, B, "all").message
+        assert "was rolled back" in refused(attempt, B, "all").message
     assert Release.linked(machine.home) == (B if stays else A)
 
 
@@ -127,7 +127,7 @@ def test_the_first_that_does_not_work_ends_it_and_what_ran_before_runs_again(mac
     error = refused(machine.rollout(), B)
     assert machine.starts() == ["one", "one"] and machine.ended == ["one"]
     assert Release.linked(machine.home) == A
-    assert str(error).startswith("release b was taken back and release a runs again: service `one` on ")
+    assert str(error).startswith("release b was rolled back and release a runs again: service `one` on ")
     assert str(error).endswith(" does not answer within 5 s")
     assert error.hint == "tail one.log" and error.log[-1] == "it ends"
     past = History(machine.home)
@@ -161,13 +161,15 @@ def test_an_environment_that_does_not_work_is_named(machine: Machine) -> None:
         Lack("is ill") if Release.linked(machine.home).venv == "w" else None
     )
     error = refused(machine.rollout(), Release("a", "w"))
-    assert str(error).startswith("environment w was taken back and environment v runs again")
+    assert str(error).startswith("environment w was rolled back and environment v runs again")
 
 
 def test_both_that_do_not_work_are_said_and_the_seal_is_broken(machine: Machine) -> None:
     machine.lacks = lambda service, release: Lack("is ill")
     error = refused(machine.rollout(), B)
-    assert "release b does not work: " in str(error) and "; nor does the one before: " in str(error)
+    assert "release b does not work: " in str(
+        error
+    ) and "; the previous release does not work either: " in str(error)
     assert seal.current(machine.ledgers) == {}
 
 
@@ -178,7 +180,7 @@ def test_a_worker_that_ends_by_itself_is_a_fault(machine: Machine) -> None:
 
     machine.hand.on_look = look
     error = refused(machine.rollout(), B)
-    assert "`one`" in str(error) and "has ended and is not started again" in str(error)
+    assert "`one`" in str(error) and "has exited and will not be restarted" in str(error)
 
 
 def test_what_is_in_use_is_not_taken_back_for_a_worker_that_fails_later(machine: Machine) -> None:
@@ -187,14 +189,14 @@ def test_what_is_in_use_is_not_taken_back_for_a_worker_that_fails_later(machine:
     machine.hand.set("one", state="stopped", pid=0)
     machine.lacks = lambda service, release: Lack("is ill")
     error = refused(machine.rollout("2"), B)
-    assert "is ill" in str(error) and "taken back" not in str(error)
+    assert "is ill" in str(error) and "rolled back" not in str(error)
     assert Release.linked(machine.home) == B
 
 
 def test_up_takes_nothing_back_and_goes_on_from_there(machine: Machine) -> None:
     machine.lacks = lambda service, release: Lack("is ill") if (service, release) == ("two", "b") else None
     error = refused(machine.rollout("", by="up"), B)
-    assert "is ill" in str(error) and "taken back" not in str(error)
+    assert "is ill" in str(error) and "rolled back" not in str(error)
     assert machine.starts() == ["one", "two"] and Release.linked(machine.home) == B
     # The second one runs with what there is now, but nobody has seen it work.
     assert "is ill" in str(refused(machine.rollout("", by="up"), B)) and machine.starts() == ["one", "two"]
@@ -268,7 +270,7 @@ def test_a_worker_that_rests_for_dev_is_not_started(
     ("ill", "by", "begins", "kind"),
     [
         ("b", "deploy", "service `one` on ", ""),
-        ("b", "rollback", "release b was taken back", ""),
+        ("b", "rollback", "release b was rolled back", ""),
         ("ab", "deploy", "release b does not work", "no_way_back"),
     ],
 )

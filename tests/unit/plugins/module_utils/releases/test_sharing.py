@@ -166,16 +166,16 @@ def test_a_rollback_without_the_original_files_names_the_edit_that_stays(host: H
     edit_unseen(deploy(host) / "static/a.css")
     shutil.rmtree(Store(host.home).folder)
     (note,) = undo_for_rollback(host, first)
-    assert note["message"].endswith(f"lacks the original files: `{first}/static/a.css` has other content")
+    assert note["message"].endswith(f"lacks the original files: `{first}/static/a.css` has been modified")
 
 
 @as_root
 def test_a_rollback_does_not_bring_an_edit_by_hand_along(host: Host) -> None:
     first, second = deploy(host, ""), deploy(host)
     edit_unseen(second / "static/a.css")
-    assert host.drifts() == [f"`{host.current}/static/a.css` has other content"]
+    assert host.drifts() == [f"`{host.current}/static/a.css` has been modified"]
     (note,) = undo_for_rollback(host, first)
-    assert note["message"] == f"undid changes made by hand: `{first}/static/a.css` has other content"
+    assert note["message"] == f"undid changes made by hand: `{first}/static/a.css` has been modified"
     assert [(one / "static/a.css").read_text() for one in (first, second)] == ["a {}", "b {}"]
 
 

@@ -101,7 +101,7 @@ def test_the_certificate_authority_reaches_uv_and_pip() -> None:
     ("printed", "hint"),
     [
         ("error: invalid peer certificate: UnknownIssuer", "celery_app_ca_file"),
-        ("error: No solution found when resolving dependencies", "allow more versions"),
+        ("error: No solution found when resolving dependencies", "loosen the version constraints"),
         ("error: Failed to build `backports-zoneinfo==0.2.1`", "only an older Python"),
         ("error: Failed to build `pyyaml==5.4.1`: hashlib, conflict", "--upgrade-package pyyaml   # "),
         ("error: Failed to build `pyyaml==5.4.1`: Failed to fetch", "stack_app_index"),

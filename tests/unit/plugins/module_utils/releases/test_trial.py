@@ -120,7 +120,7 @@ def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream)
     stream.each = lambda: {"failed": 3}
     error = stream.refusal()
     assert str(error) == (
-        "release b was taken back and release a runs again: `shop.work` failed in 12 of 12 runs in `one`"
+        "release b was rolled back and release a runs again: `shop.work` failed in 12 of 12 runs in `one`"
         f" on {socket.gethostname()} (before: 20 of 1,000) with NameError: name 'x' is not defined, at "
         "shop.py:7 in work; in all, 12 of the new release's 12 runs had an error"
     )
@@ -150,7 +150,9 @@ def test_a_release_whose_tasks_do_not_end_is_taken_back(stream):
     stream.count(A, succeeded=1000, runs=1000, ran=50 * 10**6)
     stream.each = lambda: {"running": [(int(stream.now - START), 2)]}
     error = str(stream.refusal())
-    assert "`shop.work` did not end within 15 s in 2 of 2 runs" in error and "(before: 50 ms a run)" in error
+    assert (
+        "`shop.work` did not finish within 15 s in 2 of 2 runs" in error and "(before: 50 ms a run)" in error
+    )
 
 
 @pytest.mark.parametrize(("usual", "bound", "is_kept"), [(8, 15, False), (200, 300, True)])
@@ -315,7 +317,7 @@ def test_a_record_that_cannot_be_read_is_a_note(stream):
         ),
         (
             {"state": "PENDING", "queue": "a", "consumed": ["a"], "is_busy": False},
-            "did not begin, although the workers of queue a are idle",
+            "did not start, although the workers of queue a are idle",
         ),
     ],
 )

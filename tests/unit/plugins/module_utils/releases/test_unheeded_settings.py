@@ -59,8 +59,8 @@ def test_an_old_name_beside_its_new_one_is_named_with_its_place(tmp_path: Path) 
     settings = f"X = 1\nCELERYBEAT_SCHEDULE = {DAILY}\nCELERY_BEAT_SCHEDULE = {HOURLY}\n"
     (note,) = deploy(tmp_path, settings, PREFIXED).notes
     assert note["message"] == (
-        "the setting `CELERYBEAT_SCHEDULE` (shop/conf.py:2) of `shop` has no effect: `CELERY_BEAT_SCHEDULE` "
-        "is given too and wins"
+        "the setting `CELERYBEAT_SCHEDULE` (shop/conf.py:2) of `shop` has no effect: "
+        "`CELERY_BEAT_SCHEDULE` is also set, and takes precedence"
     )
     assert note["hint"].startswith("move the value of `CELERYBEAT_SCHEDULE` to `CELERY_BEAT_SCHEDULE`, and")
 
@@ -69,13 +69,13 @@ def test_so_it_is_without_a_prefix(tmp_path: Path) -> None:
     settings = "result_expires = 5\nCELERY_TASK_RESULT_EXPIRES = 6\n"
     (note,) = deploy(tmp_path, settings).notes
     assert "`CELERY_TASK_RESULT_EXPIRES` (shop/conf.py:2)" in note["message"]
-    assert "`result_expires` is given too" in note["message"]
+    assert "`result_expires` is also set" in note["message"]
 
 
 def test_and_when_the_new_one_is_set_by_code(tmp_path: Path) -> None:
     how = f"{PREFIXED}app.conf.beat_schedule = {HOURLY}\n"
     (note,) = deploy(tmp_path, f"CELERYBEAT_SCHEDULE = {DAILY}\n", how).notes
-    assert "`beat_schedule` is given too" in note["message"]
+    assert "`beat_schedule` is also set" in note["message"]
 
 
 def test_names_with_a_prefix_that_nobody_reads_are_one_note(tmp_path: Path) -> None:

@@ -34,18 +34,20 @@ WORKER = Service.from_vars(
             False,
         ),
         (
-            {"lacks": "has begun no task", "but": "3 wait", "mute": True},
-            "has begun no task within 9 s: 3 wait",
+            {"lacks": "has started no task", "but": "3 wait", "mute": True},
+            "has started no task within 9 s: 3 wait",
             True,
         ),
         (
             {"missing": ["a"], "strange": ["b", "c"]},
-            "registers other tasks than its release declares: `a` is missing and `b`, `c` are not in it",
+            "has registered different tasks from those in its release: `a` is missing and `b`, `c` are not "
+            "in the release",
             False,
         ),
         (
             {"missing": list("abcdefg"), "strange": []},
-            "registers other tasks than its release declares: `a`, `b`, `c`, `d`, `e` and 2 more are missing",
+            "has registered different tasks from those in its release: `a`, `b`, `c`, `d`, `e` and 2 more "
+            "are missing",
             False,
         ),
     ],
@@ -122,8 +124,8 @@ def remote(tmp_path: Path) -> Iterator[Callable[..., Remote]]:
         ),
         (
             {"registered": [["shop.buy"]]},
-            "registers other tasks than its release declares: "
-            "`shop.sell` is missing and `shop.buy` is not in it",
+            "has registered different tasks from those in its release: `shop.sell` is missing and "
+            "`shop.buy` is not in the release",
         ),
     ],
 )

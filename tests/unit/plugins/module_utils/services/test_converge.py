@@ -227,7 +227,7 @@ def test_an_invalid_service_is_refused_before_its_package_is_installed(machine, 
 def test_data_in_another_directory_is_refused_before_a_file_changes(machine, apply_role):
     apply_role()
     (machine.folder / "data/results.db").write_text("results")
-    with pytest.raises(request.Failure, match="would start empty") as refusal:
+    with pytest.raises(request.Failure, match="would start without its data") as refusal:
         apply_role(data=machine.folder / "new", content="another directory")
     assert refusal.value.hint.startswith("stop a && ")
     assert machine.config.read_text() == "ours"

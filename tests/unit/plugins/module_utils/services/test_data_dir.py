@@ -38,7 +38,9 @@ def test_data_elsewhere_is_named_with_the_way_to_move_it(tmp_path: Path) -> None
     old, new = node(tmp_path / "old one"), tmp_path / "new"
     with pytest.raises(DataElsewhere) as refusal:
         data_dir.check(new, [tmp_path / "none", old], NODE)
-    assert f"would start empty in `{new}`: `{old}` has its data (`rabbit@localhost`)" in str(refusal.value)
+    assert f"would start without its data in `{new}`: `{old}` has its data (`rabbit@localhost`)" in str(
+        refusal.value
+    )
     move = shlex.quote(f"mv '{old}'/* {new}/")
     assert refusal.value.hint == f"{NODE.stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {move}"
 
@@ -60,7 +62,7 @@ def test_the_files_of_another_server_are_no_data_and_are_not_moved(tmp_path: Pat
 def test_another_nodes_data_is_named_with_the_setting_that_keeps_it(tmp_path: Path) -> None:
     with pytest.raises(DataElsewhere) as refusal:
         data_dir.check(node(tmp_path, "rabbit@web1"), [], NODE)
-    assert "would start empty as `rabbit@localhost`" in str(refusal.value)
+    assert "would start without its data as `rabbit@localhost`" in str(refusal.value)
     assert refusal.value.hint == "rabbitmq_node_name: rabbit@web1"
 
 

@@ -40,7 +40,7 @@ def test_data_that_is_gone_is_lost(ledger, data, name):
     (data / name).unlink() if (data / name).is_file() else shutil.rmtree(data / name)
     assert (
         drift(ledger.find(lost_data.KIND, "redis-server"))
-        == f"the data of `redis-server` is lost: `{data}/appendonlydir` is gone or empty"
+        == f"the data of `redis-server` is lost: `{data}/appendonlydir` is missing or empty"
     )
 
 

@@ -87,8 +87,8 @@ def test_a_crash_loop_is_named_early_with_its_log(hand: FakeSupervisor) -> None:
     _, (fault,) = wait(hand, service({"timeout": 60}))
     host = socket.gethostname()
     assert fault.message == (
-        f"service `app` on {host} keeps ending (2 times in a row): exit status 3;"
-        " its log says: ValueError: no such broker"
+        f"service `app` on {host} keeps crashing (2 times in a row): exit status 3; its log says: "
+        "ValueError: no such broker"
     )
     assert fault.hint == "tail app.log" and "ValueError: no such broker" in fault.log
 
@@ -98,7 +98,7 @@ def test_a_crash_loop_is_named_early_with_its_log(hand: FakeSupervisor) -> None:
     [
         (
             {"state": "failed", "reason": "killed by signal 9"},
-            "has ended and is not started again: killed by",
+            "has exited and will not be restarted: killed by",
         ),
         ({"state": "missing"}, "is not known to the supervisor"),
         ({"state": "stopped"}, "is not ready after 0.2 s: it is stopped"),
@@ -149,7 +149,7 @@ def test_the_log_begins_where_this_start_began(hand: FakeSupervisor, tmp_path: P
     _, (fault,) = readiness.wait(hand, [one], places)
     assert fault.log == (
         "error: of this run",
-        "not tried: what `app` can do, since this host has no such account",
+        "not tried: the permissions of `app`, since this host has no such account",
     )
 
 

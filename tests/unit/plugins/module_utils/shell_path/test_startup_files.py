@@ -255,7 +255,7 @@ def test_users_that_cannot_be_served(home: Home) -> None:
     one = home()
     assert one.refusals == [] and home.names() == []
     assert one.notes == [
-        "`dev` is left out: the startup files of its shell `/usr/sbin/nologin` are not known"
+        "`dev` was skipped: the startup files of its shell `/usr/sbin/nologin` are not known"
     ]
 
 
@@ -289,12 +289,12 @@ def test_drift_names_what_differs(home: Home) -> None:
     path = home.path / ".profile"
     assert managed_block.drift(entry) is None
     path.write_bytes(path.read_bytes().replace(b"sbin", b"bin"))
-    assert managed_block.drift(entry) == f"the block in `{path}` has other content"
+    assert managed_block.drift(entry) == f"Rabbitry's block in `{path}` has been modified"
     assert home().changes.names == [str(path)] and managed_block.drift(entry) is None
     path.write_bytes(managed_block.END)
     assert "has 0 times" in str(managed_block.drift(entry))
     path.unlink()
-    assert managed_block.drift(entry) == f"the block in `{path}` is gone"
+    assert managed_block.drift(entry) == f"Rabbitry's block in `{path}` is missing"
     assert "is gone" in str(managed_block.drift({**entry, "user": "nobody-at-all"}))
 
 
@@ -350,7 +350,7 @@ def test_a_user_who_has_asked_keeps_a_block_that_moves_behind_later_lines(home: 
     assert path.read_bytes().startswith(b"first\nPATH=/bin\n" + managed_block.BEGIN)
     path.write_bytes(managed_block.END)
     damaged = home(users=[])
-    assert damaged.refusals == [] and "`dev` is left out" in damaged.notes[0]
+    assert damaged.refusals == [] and "`dev` was skipped" in damaged.notes[0]
 
 
 def test_fish_gets_a_block_in_its_own_language(home: Home) -> None:

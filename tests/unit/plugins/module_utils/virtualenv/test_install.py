@@ -171,7 +171,7 @@ def test_the_digest_depends_on_all_that_is_in_an_environment() -> None:
 
 
 def test_a_lock_for_another_python_is_not_skipped_in_silence(installer: PackageInstaller) -> None:
-    with pytest.raises(DeploymentError, match=r'none of .* `win` only for `python_version >= "3.14"`'):
+    with pytest.raises(DeploymentError, match=r'no package .* `win` is only for `python_version >= "3.14"`'):
         installer.install_own_lock('win==1 ; python_version >= "3.14" --hash=sha256:00\n', "", SET, "")
 
 

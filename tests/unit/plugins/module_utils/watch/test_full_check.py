@@ -51,7 +51,7 @@ def test_an_examination_that_fails_is_named_in_the_log(
     (tmp_path / "stack-watch").write_text("raise KeyError('odd')")
     monkeypatch.setattr(sys, "argv", [str(tmp_path / "stack-watch")])
     assert full_check.examine(settings()) is None
-    assert capsys.readouterr().out == "the examination failed: KeyError: 'odd'\n"
+    assert capsys.readouterr().out == "the checks could not be run: KeyError: 'odd'\n"
 
 
 @pytest.mark.parametrize(

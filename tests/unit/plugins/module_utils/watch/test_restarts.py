@@ -77,7 +77,7 @@ def test_a_frozen_process_goes_on_so_that_it_hears_of_the_restart(monkeypatch: p
     monkeypatch.setattr(supervisor, "control", lambda kind: did.append(kind) or Slow())
     monkeypatch.setattr(restarts_module.processes, "thaw", did.append)
     seen = look(services={WORKER: {"state": "unhealthy", "frozen": True, "pid": 77}})
-    assert Restarts(True).carry_out([WORKER], seen) == {WORKER: "the watcher restarts it"}
+    assert Restarts(True).carry_out([WORKER], seen) == {WORKER: "the watcher is restarting it"}
     ended.set()
     wait_until(lambda: len(did) == 3, 5, "the worker is restarted", every=0.01)
     assert did == [77, "launchd", [WORKER]]

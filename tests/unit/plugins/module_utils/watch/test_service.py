@@ -46,7 +46,7 @@ def sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setattr(service, "Courier", Direct)
     monkeypatch.setattr(metrics, "workers_seen", lambda look: {WORKER: NOW})
     monkeypatch.setattr(
-        Restarts, "carry_out", lambda self, names, look: dict.fromkeys(names, "the watcher restarts it")
+        Restarts, "carry_out", lambda self, names, look: dict.fromkeys(names, "the watcher is restarting it")
     )
     return texts
 
@@ -73,7 +73,7 @@ def test_a_frozen_worker_is_told_within_three_minutes_once_and_its_end(
             told[second] = sent[-1]
     (first, last) = told
     assert first <= 165 and 600 <= last <= 660
-    assert "./inv fix celery/worker_frozen --host localhost" in told[first] and "over since" in told[last]
+    assert "./inv fix celery/worker_frozen --host localhost" in told[first] and "resolved at" in told[last]
 
 
 def test_a_night_s_sleep_blames_nobody(tmp_path: Path, sent: list[str]) -> None:
@@ -108,8 +108,8 @@ def test_a_stalled_worker_is_restarted_where_that_is_allowed(tmp_path: Path, sen
     for second in range(0, 180, 15):
         one.step(look(second, answer=broker(7, 0)))
     (text,) = sent
-    assert "takes nothing from the queue `default` (7 waiting)" in text
-    assert text.splitlines()[1] == "  the watcher restarts it"
+    assert "takes no tasks from the queue `default` (7 waiting)" in text
+    assert text.splitlines()[1] == "  the watcher is restarting it"
 
 
 def test_messages_are_kept_for_the_command(tmp_path: Path, sent: list[str]) -> None:
@@ -245,9 +245,9 @@ def test_an_alert_that_needs_no_broker_ends_without_one(tmp_path: Path, sent: li
 @pytest.mark.parametrize(
     ("ends", "line"),
     [
-        ({"app": NOW - 4}, "Tasks still run: the last one ended 4 s ago."),
-        ({"app": NOW - 120}, "No task has ended since 07:58 UTC"),
-        ({"app": 0}, "No task has ended yet."),
+        ({"app": NOW - 4}, "Tasks still run: the last one finished 4 s ago."),
+        ({"app": NOW - 120}, "No task has finished since 07:58 UTC"),
+        ({"app": 0}, "No task has finished yet."),
         ({}, "It is not known whether tasks still run: Redis does not answer."),
     ],
 )

@@ -280,8 +280,10 @@ def test_apprise_gets_its_address_in_a_file(
 
 
 def test_a_restart_is_told_in_place_of_the_command() -> None:
-    told = message(News(new=(WORKER,)), "local", "web1", {"w": "the watcher restarts it"})
-    assert told.text.endswith("\n  the watcher restarts it") and told.document["findings"][0]["restarted"]
+    told = message(News(new=(WORKER,)), "local", "web1", {"w": "the watcher is restarting it"})
+    assert (
+        told.text.endswith("\n  the watcher is restarting it") and told.document["findings"][0]["restarted"]
+    )
 
 
 def test_one_that_refuses_is_tried_three_times(

@@ -53,13 +53,13 @@ def test_what_is_wrong_is_named(ca: authority.Pair) -> None:
         return reading.fault(certificate, key, ca, NAMES)
 
     assert fault() == ""
-    assert fault(key=other.key) == "does not belong to its key"
+    assert fault(key=other.key) == "does not match its private key"
     assert "which is not the CA that clients trust" in fault(ca=other.certificate)
-    assert fault(certificate="x") == "cannot be read: it must be PEM, as its CA's"
+    assert fault(certificate="x") == "cannot be read: it and its CA's certificate must be in PEM format"
     assert "without a password" in fault(key="x")
-    assert reading.fault(leaf.certificate, leaf.key, ca.certificate, ["web-9"]) == "is not for `web-9`"
-    assert reading.fault(leaf.certificate, leaf.key, ca.certificate, at=late).startswith("ended on ")
-    assert "begins on" in reading.fault(
+    assert reading.fault(leaf.certificate, leaf.key, ca.certificate, ["web-9"]) == "is not valid for `web-9`"
+    assert reading.fault(leaf.certificate, leaf.key, ca.certificate, at=late).startswith("expired on ")
+    assert "is not valid before" in reading.fault(
         leaf.certificate, leaf.key, ca.certificate, at=late - timedelta(days=200)
     )
 
@@ -128,7 +128,7 @@ def test_a_company_s_certificate_needs_no_names_of_loopback(ca: authority.Pair) 
         return reading.fault(company.certificate, company.key, ca.certificate, [name], own=own)
 
     assert fault("db.example.org") == fault("DB.example.org") == fault("eu.shop.example.org") == ""
-    assert fault("a.b.shop.example.org") == "is not for `a.b.shop.example.org`"
+    assert fault("a.b.shop.example.org") == "is not valid for `a.b.shop.example.org`"
     assert "`127.0.0.1`" in fault("db.example.org", own=True)
 
 

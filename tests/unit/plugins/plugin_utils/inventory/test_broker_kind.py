@@ -37,7 +37,7 @@ def test_all_that_needs_rabbitmq_is_named_at_once() -> None:
 @pytest.mark.parametrize(
     ("changes", "groups", "message"),
     [
-        ({}, {**ALONE, "backends": ["a", "b", "c"]}, "a replica that becomes master lacks the newest tasks"),
+        ({}, {**ALONE, "backends": ["a", "b", "c"]}, "a failover would lose the newest tasks"),
         ({"stack_runs_on": "compose", "stack_backup": {}, "stack_watch": False}, ALONE, "in containers"),
         (
             {"stack_apps": [{"name": f"a{number}", "queues": ["q"]} for number in range(9)]},

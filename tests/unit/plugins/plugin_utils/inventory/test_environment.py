@@ -79,7 +79,7 @@ def test_what_was_written_nowhere_is_as_python_writes_it(tmp_path: Path) -> None
         ({"A-B": "x"}, "`A-B` in `stack_app_environment` is not a valid name", "letters, digits and `_`"),
         ({"A": ["x"]}, "the value of `A` in `stack_app_environment` is a list", "`A: '…'`, in quotes"),
         ({"A": {"b": 1}}, "the value of `A` in `stack_app_environment` is a mapping", "in quotes"),
-        ({"A": "b\0"}, "the value of `A` in `stack_app_environment` holds a NUL byte", "`\\0`"),
+        ({"A": "b\0"}, "the value of `A` in `stack_app_environment` contains a NUL byte", "`\\0`"),
     ],
 )
 def test_what_no_environment_can_hold_is_refused(environment: Any, message: str, hint: str) -> None:

@@ -41,7 +41,7 @@ from tests.unit.shared.stack.healthy_model import EVERYWHERE, FILE, HEALTHY, fau
         (
             worker(queues=["default", "math", "ghost"]),
             "the worker `default` consumes `ghost`, which `stack_queues` does not declare",
-            "add `ghost` to stack_queues, or take it from the worker `default`",
+            "add `ghost` to stack_queues, or remove it from the worker `default`",
         ),
         (
             worker(queues=["default"]),
@@ -75,7 +75,7 @@ from tests.unit.shared.stack.healthy_model import EVERYWHERE, FILE, HEALTHY, fau
         ),
         (
             worker(pool="threads", time_limit=60),
-            "the worker `default` has `time_limit`, which the pool `threads` does not honour",
+            "the worker `default` has `time_limit`, which the pool `threads` does not support",
             "remove `time_limit` from the worker `default`, or write `pool: prefork`",
         ),
         (
@@ -85,13 +85,13 @@ from tests.unit.shared.stack.healthy_model import EVERYWHERE, FILE, HEALTHY, fau
         ),
         (
             worker(autoscale="2,8"),
-            "scales from 8 to 2 processes: the most comes first",
+            "scales from 8 to 2 processes: the maximum must come first",
             'write `autoscale: "8,2"`',
         ),
         (worker(autoscale="many"), "must be two numbers such as `8,2`", 'autoscale: "8,2"'),
         (
             {"stack_admin_user": "guest"},
-            "`stack_admin_user` is `guest`, the account that is removed",
+            "`stack_admin_user` is `guest`, an account that Rabbitry removes",
             "another name",
         ),
         (
@@ -146,12 +146,13 @@ def test_values_that_do_not_fit_are_refused(changes: dict[str, Any], message: st
     [
         (
             {**EVERYWHERE, "backends": ["web1", "web2"]},
-            "the group `backends` has 2 hosts (web1, web2): when one is gone, one sentinel is no majority",
+            "the group `backends` has 2 hosts (web1, web2): if one fails, the remaining sentinel is not a "
+            "majority",
             "add a third host",
         ),
         (
             {**EVERYWHERE, "monitoring": ["web1", "mon1"]},
-            "host mon1 is in the group `monitoring` and in no other one of the stack",
+            "host mon1 is in the group `monitoring` but in no other group of the stack",
             "write a host of the stack into `monitoring`, such as web1",
         ),
         (
@@ -207,7 +208,7 @@ def test_a_password_that_sentinel_cannot_keep_is_refused_where_there_is_one() ->
     three = {**EVERYWHERE, "backends": ["web1", "web2", "web3"]}
     for password in ("two words", 'a"quote', "an'other"):
         (found,) = faults_of({"stack_redis_password": password, "stack_bind": "10.0.0.1"}, three)
-        assert "which Sentinel cannot write down" in found.message
+        assert "which Sentinel cannot store" in found.message
         assert faults_of({"stack_redis_password": password}) == []
     assert faults_of({"stack_redis_password": r"a\b#%$/:@", "stack_bind": "10.0.0.1"}, three) == []
 

@@ -55,22 +55,25 @@ def test_an_address_takes_the_place_of_its_group() -> None:
         ),
         (
             {"stack_backend_url": "rediss://:s3cret@cache?ssl_cert_reqs=none"},
-            "but clients check certificates",
+            "but clients always verify certificates",
         ),
-        ({"stack_backend_url": "rediss://cache?ssl_ca_certs=/ca.crt"}, "the CA is `stack_managed_ca`"),
+        ({"stack_backend_url": "rediss://cache?ssl_ca_certs=/ca.crt"}, "the CA's file in `stack_managed_ca`"),
         ({"stack_backend_url": "redis://cache?ssl=true"}, "TLS needs `rediss://`"),
-        ({"stack_broker_database": "shared"}, "no Redis of `stack_backend_url` carries the tasks"),
-        ({"stack_vhost": "other"}, "`stack_vhost` is `other`, and `stack_broker_url` names `app`"),
-        ({"stack_user": "other"}, "`stack_user` is `other`, and `stack_broker_url` names `app`"),
-        ({"stack_broker": "redis"}, "`stack_broker_url` is set, and `stack_broker` is `redis`"),
-        ({"stack_runs_on": "compose"}, "a stack in containers has servers of its own"),
-        ({"stack_users": [{"name": "x"}]}, "`stack_users` needs a broker of the stack's own"),
-        ({"stack_backup": {"days": 7}}, "`stack_backup` saves a Redis of the stack's own"),
-        ({"stack_prune": True}, "`stack_prune` needs a broker of the stack's own"),
-        ({"stack_managed_ca": "/missing.crt"}, "`stack_managed_ca` is `/missing.crt`, which is no readable"),
+        ({"stack_broker_database": "shared"}, "the broker is not a Redis given by `stack_backend_url`"),
+        ({"stack_vhost": "other"}, "`stack_vhost` is `other`, but `stack_broker_url` names `app`"),
+        ({"stack_user": "other"}, "`stack_user` is `other`, but `stack_broker_url` names `app`"),
+        ({"stack_broker": "redis"}, "`stack_broker_url` is set, but `stack_broker` is `redis`"),
+        ({"stack_runs_on": "compose"}, "a stack in containers runs its own servers"),
+        ({"stack_users": [{"name": "x"}]}, "`stack_users` needs a broker that Rabbitry has set up"),
+        ({"stack_backup": {"days": 7}}, "`stack_backup` can only back up a Redis that Rabbitry has set up"),
+        ({"stack_prune": True}, "`stack_prune` needs a broker that Rabbitry has set up"),
+        (
+            {"stack_managed_ca": "/missing.crt"},
+            "`stack_managed_ca` is `/missing.crt`, which is not a readable",
+        ),
         (
             {"stack_tls": "only", "stack_backend_url": "rediss://cache"},
-            "`stack_backend_url` is for TLS, and `stack_tls` is `only`",
+            "`stack_backend_url` uses TLS and `stack_tls` is `only`",
         ),
     ],
 )
@@ -82,7 +85,7 @@ def test_what_cannot_work_together_is_named(changes: dict[str, Any], message: st
 
 def test_an_api_without_its_broker_is_refused() -> None:
     found = messages({"stack_broker_api_url": "https://mq"}, EVERYWHERE)
-    assert found == ["`stack_broker_api_url` is set, and `stack_broker_url` is not"]
+    assert found == ["`stack_broker_api_url` is set, but `stack_broker_url` is not"]
 
 
 def test_redis_of_somebody_else_s_can_carry_the_tasks() -> None:

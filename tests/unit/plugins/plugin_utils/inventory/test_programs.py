@@ -27,7 +27,7 @@ from tests.unit.shared.stack.healthy_model import EVERYWHERE, faults_of, program
         (program(port="absent", command="x $PORT"), "has `$PORT` in its command and no `port`", "8000"),
         (program(socket=True), "(web)` has both `port` and `socket`", "remove one"),
         (program(command="x $SOCKET"), "has `$SOCKET` in its command and no `socket`", "`socket: true`"),
-        (program(command="a && b"), "has `&&`, and is run without a shell", "[sh, -c, 'a && b']"),
+        (program(command="a && b"), "has `&&`, but is run without a shell", "[sh, -c, 'a && b']"),
         (program(hosts=["web9"]), "has `web9`, which is neither a host nor a group", "write one of web1"),
         (program(environment={"A-B": 1}), "`A-B` in `stack_programs (web).environment`", "letters"),
         (

@@ -128,7 +128,7 @@ def test_each_key_without_an_effect_is_named_with_its_line(team: Path) -> None:
 def test_projects_are_refused_on_other_hosts(team: Path) -> None:
     add(team, "shop", 1)
     said = " ".join(run(team, APPS, "--extra-vars=ansible_connection=ssh").stdout.split())
-    assert "the project `shop` shares a stack of this machine" in said
+    assert "the project `shop` belongs to the stack on this machine" in said
 
 
 def test_servers_only_takes_nothing_from_a_project_that_is_set_up(team: Path) -> None:

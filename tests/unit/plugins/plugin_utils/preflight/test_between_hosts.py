@@ -107,8 +107,8 @@ def test_an_even_number_of_brokers_is_noted_once() -> None:
     assert between_hosts.judge_brokers(["q1", "q2"], "q2") == []
     (note,) = between_hosts.judge_brokers(["q1", "q2", "q3", "q4"], "q1")
     assert note == (
-        "a cluster of 4 brokers survives the loss of 1, as one of 3 does: "
-        "5 brokers would survive the loss of 2"
+        "a cluster of 4 brokers survives the loss of 1, the same as a cluster of 3: 5 brokers would "
+        "survive the loss of 2"
     )
 
 

@@ -31,7 +31,7 @@ def test_a_vendors_release_that_cannot_open_the_data_names_the_way_too() -> None
     packages = {"rabbitmq-server": {"installed": "3.10.8-1.1", "candidate": "3.10.8-1.1"}}
     seen = {**SEEN, **DATA_OF_310, "packages": packages}
     (fault,) = judge(seen, replace(WANTED, vendor_version="4.2.10"))[0]
-    assert "RabbitMQ 4.2.10 cannot open the data of 3.10.8-1.1" in fault.message
+    assert "RabbitMQ 4.2.10 cannot open the existing data of 3.10.8-1.1" in fault.message
     assert fault.hint.startswith("./inv rebuild ") and "--without" not in fault.hint
 
 

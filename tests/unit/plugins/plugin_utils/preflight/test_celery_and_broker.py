@@ -98,7 +98,7 @@ def test_each_hint_ends_its_refusal_and_none_leads_back(celery: str) -> None:
         (Case("celery==5.4.0", "quorum", "", "4.4.1"), "cannot consume quorum queues"),
         (Case("celery<5.5", "quorum", "5.7", "3.10.8"), "cannot consume quorum queues"),
         (Case("kombu==5.3.7", "quorum", "", "3.10.8"), "cannot consume quorum queues"),
-        (Case("celery==5.5.3", "", "", "managed"), "refuses the queues"),
+        (Case("celery==5.5.3", "", "", "managed"), "refuses to create the remote control queues"),
         (Case("celery==5.4.0", "quorum", "", "redis"), ""),
         (Case("celery==5.5.3", "quorum", "5.6", "4.4.1"), ""),
         (Case("celery~=5.5.2", "quorum", "", "4.4.1"), ""),

@@ -48,7 +48,7 @@ def test_a_machine_that_has_all_passes() -> None:
         ({"engine": "", "fault": ASLEEP}, f"on host web1: {ASLEEP}", "sudo service docker start"),
         ({"engine": "", "fault": "no route to tcp://build:2376"}, "no route", "docker info"),
         ({"compose": ""}, "has no `docker compose`", "apt-get install -t trixie"),
-        ({"compose": "2.15.1"}, "has compose 2.15.1, and the stack needs 2.20", "release n=trixie"),
+        ({"compose": "2.15.1"}, "has compose 2.15.1, but the stack needs 2.20", "release n=trixie"),
     ],
 )
 def test_what_is_missing_is_named_with_the_way_to_get_it(
@@ -80,7 +80,7 @@ def test_a_port_of_the_hosts_own_stack_is_told_as_that() -> None:
     seen = {"listeners": [LISTENER], "env": "local"}
     (fault,) = judge_published(seen, READY, [AMQP], "rabbitry-local", "web1")
     assert "held by rabbitmq-server of the stack `local`, which runs on this host" in fault.message
-    assert "`stack_amqp_port` another number, 15672 say" in fault.hint
+    assert "`stack_amqp_port` another number, such as 15672" in fault.hint
     assert "./inv down --on hosts --env local" in fault.hint
 
 
@@ -88,16 +88,16 @@ def test_the_number_that_is_offered_is_nobody_s() -> None:
     seen = {"listeners": [LISTENER, {**LISTENER, "port": 15673}], "env": "local"}
     management = WantedPort(number=15672, bind="127.0.0.1", purpose="API", variable="stack_management_port")
     (fault,) = judge_published(seen, READY, [AMQP, management], "rabbitry-local", "web1")
-    assert "15674 say" in fault.hint
+    assert "such as 15674" in fault.hint
 
 
 def test_the_number_of_brokers_stays() -> None:
     there = ["rabbitmq-server", "rabbitmq-server-2", "rabbitmq-server-3", "redis-server"]
     assert judge_cluster(there, 3) == judge_cluster([], 3) == judge_cluster(there[:1], 1) == []
     (fault,) = judge_cluster(there, 1)
-    assert "this stack has a cluster of 3 brokers" in fault.message and "./inv restore" in fault.hint
+    assert "keeps its data in a cluster of 3 brokers" in fault.message and "./inv restore" in fault.hint
     (fault,) = judge_cluster(there[:1], 3)
-    assert "this stack has one broker, which has its data" in fault.message
+    assert "already keeps its data in one broker" in fault.message
 
 
 @pytest.mark.parametrize(
@@ -109,7 +109,7 @@ def test_the_number_of_brokers_stays() -> None:
             "give `stack_app_source` a path: /srv/shop",
         ),
         ({"venv": "/srv/venv"}, "`stack_app_venv` is `/srv/venv`", "leave `stack_app_venv` empty"),
-        ({"python": "/opt/python"}, "an image has no interpreter", '`stack_app_python: "3.12"`'),
+        ({"python": "/opt/python"}, "an image cannot use a Python interpreter", '`stack_app_python: "3.12"`'),
     ],
 )
 def test_what_an_image_cannot_have_is_refused(given: dict[str, str], message: str, hint: str) -> None:

@@ -128,12 +128,12 @@ def test_a_company_s_certificate_is_judged_before_anything_changes(tmp_path: Pat
     assert encryption.judge_files(stack, groups, "db") == []
     other = {**stack, "stack_address": "db2.example.org"}
     assert [fault.message for fault in encryption.judge_files(other, groups, "db")] == [
-        f"the certificate `{source['certificate']}` for host db is not for `db2.example.org`"
+        f"the certificate `{source['certificate']}` for host db is not valid for `db2.example.org`"
     ]
     # Hosts with clients only show none.
     assert encryption.judge_files(other, groups, "work") == []
     (tmp_path / "key").write_text(ca.key)
-    assert "does not belong to its key" in encryption.judge_files(stack, groups, "db")[0].message
+    assert "does not match its private key" in encryption.judge_files(stack, groups, "db")[0].message
     (tmp_path / "ca").unlink()
     for host in ("db", "work"):
         assert "`ca` of `stack_tls_source`" in encryption.judge_files(stack, groups, host)[0].message

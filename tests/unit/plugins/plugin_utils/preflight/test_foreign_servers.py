@@ -25,7 +25,7 @@ def test_each_server_has_one_message_that_offers_its_use_first_and_no_other_port
     assert commands(rabbitmq)[0] == "echo 'stack_broker_url: amqp://guest:guest@localhost:5672/' >> local.yml"
     assert commands(redis)[0] == "echo 'stack_backend_url: redis://localhost:6379/1' >> local.yml"
     for fault in (rabbitmq, redis):
-        assert "_port" not in fault.hint and "out of service: its clients lose it" in fault.hint
+        assert "_port" not in fault.hint and "out of service: its clients can no longer use it" in fault.hint
 
 
 def test_another_program_on_a_port_keeps_its_own_fault() -> None:

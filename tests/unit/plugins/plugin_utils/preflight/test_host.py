@@ -35,7 +35,7 @@ def test_a_workers_unit_lines_need_systemd() -> None:
     wanted = replace(WANTED, with_units=(("worker", "images"),))
     assert judge({**SEEN, "supervisor": "systemd"}, wanted)[0] == []
     (fault,) = judge({**SEEN, "supervisor": "supervisord"}, wanted)[0]
-    assert fault.message == "host web1 has supervisord, and no unit for the `unit_options` of `images`"
+    assert fault.message == "host web1 has supervisord, but the `unit_options` of `images` need systemd"
 
 
 def test_debian_testing_has_a_name_and_no_number() -> None:
@@ -70,7 +70,7 @@ def test_debian_testing_has_a_name_and_no_number() -> None:
         ),
         (
             {"uid": 1000, "user": "joe"},
-            "on host web1 the tasks run as `joe`, not as root",
+            "on host web1 Ansible runs as `joe`, not as root",
             "ansible_become: true",
         ),
         (
@@ -95,7 +95,7 @@ def test_debian_testing_has_a_name_and_no_number() -> None:
         ),
         (
             DATA_OF_310,
-            "RabbitMQ 4.0.5-6 cannot open the data of 3.10.8-1.1 that is there: 4.0 opens that of 3.13",
+            "RabbitMQ 4.0.5-6 cannot open the existing data of 3.10.8-1.1: 4.0 can open the data of 3.13",
             "./inv rebuild --without-export",
         ),
         (
@@ -193,7 +193,7 @@ def test_a_system_that_was_not_yet_run_gets_a_note(identity: str, version: str) 
     # The Red Hat family has only the vendor's broker.
     faults, notes = judge({**SEEN, **system(identity, version)}, replace(WANTED, vendor_version="4.2.10"))
     assert faults == []
-    assert notes == ["host web1 has Some Linux, on which the stack is expected to work and was not yet run"]
+    assert notes == ["host web1 has Some Linux, on which the stack should work but has not been tested"]
 
 
 @pytest.mark.parametrize(

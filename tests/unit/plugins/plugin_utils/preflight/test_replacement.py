@@ -123,7 +123,7 @@ def test_no_host_gets_the_older_source_while_another_keeps_its_release() -> None
     work = {"web1": {"kept": ["app"]}, "mq": {}, "web2": {"replaced": ["blog"]}}
     assert not list(replacement.judge_hosts(work))
     (fault,) = replacement.judge_hosts(work | {"web3": {"replaced": ["app"]}})
-    assert fault.message.startswith("web3 would get other code of `app` than web1")
+    assert fault.message.startswith("web3 would get different code for `app` than web1")
 
 
 def test_a_source_is_known_by_the_checksum_that_1_3_gave_it(ann: Clone, monkeypatch) -> None:

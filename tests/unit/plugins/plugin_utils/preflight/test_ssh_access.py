@@ -32,7 +32,7 @@ def test_the_command_goes_where_ansible_goes(options: dict[str, object], command
         (
             "Task failed: Missing sudo password",
             "password",
-            "sudo on web1 wants the password of `me`",
+            "sudo on web1 needs the password of `me`",
             "host_vars",
         ),
         (

@@ -42,9 +42,12 @@ def test_what_only_bears_the_name_is_a_stranger_as_before() -> None:
 
 
 def test_a_host_whose_ledger_cannot_be_read_gets_no_advice_to_remove_our_own_servers() -> None:
-    why = "`/var/lib/rabbitry/ledger/redis.json` is damaged: it is not a ledger of schema 1"
+    why = "`/var/lib/rabbitry/ledger/redis.json` is damaged: it is not an install manifest of schema 1"
     drift = [{"owner": "", "kind": "ledger", "name": "/var/lib/rabbitry/ledger", "why": why}]
     redis = {"server": "redis", "package": "redis-server", "evidence": ["data"]}
     assert faults(strangers=[redis], drift=drift) == [
-        (f"host web1: the ledger cannot be read: {why}", "sudo ls -la /var/lib/rabbitry/ledger")
+        (
+            f"host web1: the install manifest cannot be read: {why}",
+            "sudo ls -la /var/lib/rabbitry/ledger",
+        )
     ]

@@ -36,7 +36,7 @@ def recorded(
         ({}, True),
         ({"drift": [{"owner": "redis", "kind": "file", "name": "redis.conf", "why": "changed"}]}, False),
         ({"run": {"verb": "up"}}, False),
-        ({"standing": ["a release was taken back"]}, False),
+        ({"standing": ["a release was rolled back"]}, False),
         ({"seal": None}, False),
         ({"peers": [{"name": "db1"}]}, False),
         ({"clients": {"5672": ["10.0.0.7"]}}, False),

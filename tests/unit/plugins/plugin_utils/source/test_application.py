@@ -87,7 +87,7 @@ def test_modules_in_src_are_there_when_nothing_can_be_built(app: Path) -> None:
 def test_a_link_that_leads_out_can_be_left_out(app: Path) -> None:
     (app / "media").symlink_to("/srv/media")
     (fault,) = resolve(app, str(app)).faults
-    assert "leads out of the source" in fault.message and "`stack_app_exclude`" in fault.hint
+    assert "points outside the source folder" in fault.message and "`stack_app_exclude`" in fault.hint
     assert resolve(app, str(app), exclude=["/media"]).faults == []
 
 

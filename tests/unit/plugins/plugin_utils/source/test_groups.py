@@ -119,7 +119,7 @@ def test_hints_name_the_group_that_has_the_package(shop, tools, tmp_path) -> Non
     found = lock.of_project(shop, tools, "", False)
     app = {"name": "", "venv": "", "programs": [{"name": "web", "command": "gunicorn shop"}]}
     (fault,) = judge_packages(app, found.lock, found.origin, found.offered)
-    assert fault.message.endswith("which uv.lock has only in the dependency group `web-server`")
+    assert fault.message.endswith("which uv.lock lists only in the dependency group `web-server`")
     assert fault.hint.startswith("add `web-server` to `stack_app_groups`")
     for missing, start in {
         "environ": "add `prod` to `celery_app_groups`",
@@ -128,7 +128,7 @@ def test_hints_name_the_group_that_has_the_package(shop, tools, tmp_path) -> Non
         "checker": "add `dev` to `celery_app_groups`",
     }.items():
         assert groups.hint_for(missing, "add it", found.offered, found.origin).startswith(start)
-    for module, package in {"yaml": "`pyyaml`", "site_config": "the package that brings it"}.items():
+    for module, package in {"yaml": "`pyyaml`", "site_config": "the package that provides it"}.items():
         failed = failure.diagnose(f"No module named '{module}'", tmp_path)
         hint = groups.hint_for(failed.module, failed.hint, found.offered, found.origin)
         assert hint.endswith(f"add {package} to the application's pyproject.toml, and update uv.lock")

@@ -26,7 +26,7 @@ def test_the_lock_that_pins_most_leads(files: tuple[str, ...], lock: str) -> Non
 
 @pytest.mark.parametrize("file", project.FOREIGN)
 def test_a_lock_that_is_not_read_is_named_with_a_way_out(file: str) -> None:
-    with pytest.raises(ProjectError, match=f"`{file}` is not a supported lock") as raised:
+    with pytest.raises(ProjectError, match=f"`{file}` is not a supported lock file") as raised:
         _ = project.read([file], None).lock
     assert raised.value.hint
 

@@ -112,9 +112,9 @@ def test_paths_count_from_the_project_too_as_with_pip(app: Path) -> None:
 @pytest.mark.parametrize(
     ("line", "says"),
     [
-        ("../other", "leads out of the source"),
-        ("/srv/x.whl", "leads out of the source"),
-        ("-e file:///srv/other", "leads out of the source"),
+        ("../other", "points outside the source folder"),
+        ("/srv/x.whl", "points outside the source folder"),
+        ("-e file:///srv/other", "points outside the source folder"),
         ("./wheels/none.whl", "there is no `"),
         ("--find-links ./none", "there is no `"),
         ("-r https://host/more.txt", "it can only include files of the project"),

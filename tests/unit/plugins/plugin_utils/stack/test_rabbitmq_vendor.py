@@ -87,18 +87,18 @@ def test_erlang_fits_the_broker(version: str, erlang: str, range_: str) -> None:
         ("4.0.5-6+deb13u2", "4.0.5-1+vendor1", ""),
         ("3.13.7", "4.2.10", ""),
         ("4.2.10", "4.2.11", ""),
-        ("3.10.8-1.1+deb12u1", "4.2.10", "4.2 opens that of 4.1 or 4.0 or 3.13"),
-        ("4.0.5", "4.3.5", "4.3 opens that of 4.2"),
+        ("3.10.8-1.1+deb12u1", "4.2.10", "4.2 can open the data of 4.1 or 4.0 or 3.13"),
+        ("4.0.5", "4.3.5", "4.3 can open the data of 4.2"),
         ("4.2.10", "4.2.9", "is older than 4.2.10"),
         ("4.2.10", "3.13.7", "is older than 4.2.10"),
         ("4.4.1", "4.2.10", "is older than 4.4.1"),
         ("4.2.10", "4.4.1", ""),
-        ("4.0.5", "4.4.1", "4.4 opens that of 4.3 or 4.2"),
+        ("4.0.5", "4.4.1", "4.4 can open the data of 4.3 or 4.2"),
         ("4.3.5", "4.4.1", ""),
         ("3.11.18", "3.12.1", ""),
-        ("3.11.17", "3.12.1", "3.12 opens that of 3.11.18"),
+        ("3.11.17", "3.12.1", "3.12 can open the data of 3.11.18"),
         ("4.4.1", "4.5.0", ""),
-        ("4.3.5", "4.5.0", "4.5 opens that of 4.4"),
+        ("4.3.5", "4.5.0", "4.5 can open the data of 4.4"),
         ("4.5.0", "4.6.0", ""),
         ("", "4.2.10", ""),
     ],
@@ -156,10 +156,15 @@ def test_dnf_sees_only_what_is_pinned() -> None:
     ("system", "changes", "message", "hint"),
     [
         (TRIXIE, {"url": ""}, "`rabbitmq_vendor_url` is empty", "page docs/install-debian names its mirrors"),
-        (ROCKY, {"url": ""}, "`rabbitmq_vendor_url` is empty", "a mirror of your company's serves as well"),
-        (TRIXIE, {"url": "mirror"}, "`mirror`, which is no URL", "docs/install-debian"),
-        (TRIXIE, {"url": "https://x/\nTrusted: yes"}, "which is no URL", "docs/install-debian"),
-        (TRIXIE, {"url": "https://me:secret@x/"}, "holds a login", "/etc/apt/auth.conf.d/rabbitmq.conf"),
+        (ROCKY, {"url": ""}, "`rabbitmq_vendor_url` is empty", "your company's own mirror works too"),
+        (TRIXIE, {"url": "mirror"}, "`mirror`, which is not a repository URL", "docs/install-debian"),
+        (TRIXIE, {"url": "https://x/\nTrusted: yes"}, "which is not a repository URL", "docs/install-debian"),
+        (
+            TRIXIE,
+            {"url": "https://me:secret@x/"},
+            "contains credentials",
+            "/etc/apt/auth.conf.d/rabbitmq.conf",
+        ),
         (TRIXIE, {"erlang_version": "25.3"}, "it needs 27.0 or newer, older than 28", "erlang_version"),
         (
             TRIXIE,
@@ -191,7 +196,10 @@ def test_preflight_names_the_models_variables() -> None:
     (fault,) = faults_of(
         {**chosen, "stack_rabbitmq_vendor_url": URL, "stack_rabbitmq_vendor_version": "4.0.1"}
     )
-    assert "`stack_rabbitmq_vendor_erlang_version` do not fit: RabbitMQ 4.0.1 does not run" in fault.message
+    assert (
+        "`stack_rabbitmq_vendor_erlang_version` are not compatible: RabbitMQ 4.0.1 does not run"
+        in fault.message
+    )
     assert faults_of({**chosen, "stack_rabbitmq_vendor_url": URL}) == []
     assert faults_of({"stack_rabbitmq_vendor_version": 4.2}) != []
 
@@ -200,7 +208,7 @@ def test_the_vendors_release_is_what_a_host_is_judged_by() -> None:
     old = {"recorded": {"rabbitmq-server": "3.10.8-1"}, "data": {"rabbitmq": True}}
     wanted = replace(WANTED, vendor_version="4.2.10")
     (fault,) = judge({**SEEN, **old}, wanted)[0]
-    assert "host web1: RabbitMQ 4.2.10 cannot open the data of 3.10.8-1 that is there" in fault.message
+    assert "host web1: RabbitMQ 4.2.10 cannot open the existing data of 3.10.8-1" in fault.message
     assert judge({**SEEN, **old, "data": {"rabbitmq": False}}, wanted)[0] == []
 
 

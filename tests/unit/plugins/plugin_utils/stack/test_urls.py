@@ -50,7 +50,7 @@ def test_the_nodes_of_a_cluster_are_urls_in_one_text_as_kombu_takes_them() -> No
     [
         (("", "p", "h", 1, "v"), "the user of an AMQP URL is empty"),
         (("u", "p", "h", 1, ""), "the virtual host of an AMQP URL is empty"),
-        (("u", "p", "a/b", 1, "v"), "host `a/b` cannot stand in a URL"),
+        (("u", "p", "a/b", 1, "v"), "host `a/b` cannot be used in a URL"),
         (("u", "p", "h", 65536, "v"), "port `65536` of host `h` is not between 1 and 65535"),
     ],
 )

@@ -104,7 +104,7 @@ def test_a_host_that_cannot_go_back_keeps_all_from_it(environment: Environment, 
     site.told["web1"] = told(use(OLD), use(NEW), before=OLD)
     site.told["web2"] = told(use(NEW))
     (fault,) = refused(environment, rollback.rollback)
-    assert fault == Fault("host web2 has no release from before this one", "./inv rollback --list")
+    assert fault == Fault("host web2 has no earlier release", "./inv rollback --list")
     assert len(refused(environment, rollback.rollback, to="0")) == 2
     assert site.ran == []
 
@@ -120,7 +120,7 @@ def test_a_named_release_must_be_kept(
     assert site.release("web1") == "a"
     capsys.readouterr()
     rollback.rollback(environment, to="aaa")
-    assert capsys.readouterr().out == "every host has release aaa in use already\n"
+    assert capsys.readouterr().out == "every host already runs release aaa\n"
 
 
 def test_the_list_shows_the_newest_first_and_what_became_of_each(
@@ -136,7 +136,7 @@ def test_the_list_shows_the_newest_first_and_what_became_of_each(
             ["*", "web1", "bbbbbbbb"],
             ["web1", "aaaaaaaa"],
         ]
-        assert lines[1].endswith("taken back: it is ill") and lines[3].endswith("no longer on the host")
+        assert lines[1].endswith("rolled back: it is ill") and lines[3].endswith("no longer on the host")
         verb(environment, list=True, as_json=True)
         listed = json.loads(capsys.readouterr().out)["uses"]
         found = [(one["release"][0], one["current"]) for one in listed]
@@ -236,7 +236,7 @@ def test_changed_tasks_come_first_among_the_unseen_with_a_call(environment, site
 def test_a_queue_behind_overdue_tasks_does_not_excuse_the_test_task(environment, site):
     site.unproven, site.ready = True, {"math": 400}
     site.judged = {"web1": {"shop.work": runs(running=1, overdue=1)}}
-    assert "`shop.work` has not ended" in "".join(refused(environment, deploy.deploy)[0].log)
+    assert "`shop.work` is still running long after" in "".join(refused(environment, deploy.deploy)[0].log)
     assert site.release("web1") == "a"
 
 
@@ -250,7 +250,7 @@ def test_kept_messages_are_dropped_if_the_release_stays_and_else_the_last_hint_s
     if breaks:
         (fault,) = refused(environment, deploy.deploy)
         *_, commands, last = fault.log
-        assert commands.endswith("bbbbbbbb have run, and what they did stays: `python manage.py migrate`")
+        assert commands.endswith("bbbbbbbb have already run, and are not undone: `python manage.py migrate`")
         assert last.endswith("1 run had an error; its task is saved") and fault.hint.startswith(
             "./inv tasks --failed run-1 --again "
         )
@@ -288,7 +288,7 @@ def test_a_rollback_fits_the_stack_first_and_names_the_commands_that_stay(enviro
     site.reports, site.commands = {"web1": {"queues": {}}}, {NEW["release"]: ["migrate"]}
     rollback.rollback(environment)
     assert [playbook for playbook, _ in site.ran] == ["playbooks/steps/fit_to_earlier", "rollback"]
-    assert "what they did stays: `migrate`" in capsys.readouterr().err
+    assert "are not undone: `migrate`" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("verb", [deploy.deploy, rollback.rollback])

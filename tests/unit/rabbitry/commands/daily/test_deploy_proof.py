@@ -17,7 +17,7 @@ from tests.unit.shared.stack.local_environment import environment
 __all__ = ["environment", "site"]
 
 
-@pytest.mark.parametrize("doubts", [[], ["`shop.report` did not end yet"]])
+@pytest.mark.parametrize("doubts", [[], ["`shop.report` did not finish yet"]])
 def test_the_last_line_and_the_json_say_whether_a_release_is_proven(environment, site, capsys, doubts):
     site.result = proof.Result(doubts)
     deploy.deploy(environment)

@@ -33,7 +33,7 @@ def site(tmp_path, monkeypatch):
         def restart_worker(name, only_wait=False):
             site.steps.append(f"{'await' if only_wait else 'replace'} {host.name}")
             if host.name == site.broken:
-                raise StackError(f"service `{name}` on {host.name} keeps ending")
+                raise StackError(f"service `{name}` on {host.name} keeps crashing")
             return [Fault(f"a task was killed on {host.name}")]
 
         return SimpleNamespace(
@@ -58,13 +58,13 @@ def test_workers_are_replaced_one_by_one(site, capsys):
 
 def test_after_a_worker_that_cannot_start_no_other_one_is_stopped(site):
     site.broken = "web2"
-    with pytest.raises(StackError, match="on web2 keeps ending"):
+    with pytest.raises(StackError, match="on web2 keeps crashing"):
         site.restart("worker")
     assert site.steps == ["replace web1", "replace web2"]
 
 
 def test_workers_that_were_stopped_for_a_server_all_start_before_one_is_awaited(site):
     site.broken = "web1"
-    with pytest.raises(StackError, match="on web1 keeps ending"):
+    with pytest.raises(StackError, match="on web1 keeps crashing"):
         site.restart("redis")
     assert site.steps[3:] == ["start web1", "start web1", "start web2", "start web3", "await web1"]

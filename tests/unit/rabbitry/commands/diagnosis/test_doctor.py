@@ -185,7 +185,7 @@ def test_what_could_not_be_looked_at_alone_is_2(tmp_path: Path, monkeypatch: pyt
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"schema": 7}', '{"schema": 2, "stack": {}}'])
 def test_a_file_that_is_no_evidence_is_refused(tmp_path: Path, text: str) -> None:
     (tmp_path / "e.json").write_text(text)
-    with pytest.raises(StackError, match="is not a usable file of evidence"):
+    with pytest.raises(StackError, match="is not a usable file from `doctor --save`"):
         collect.read(tmp_path / "e.json")
 
 

@@ -67,7 +67,7 @@ def test_the_latest_groups_come_first_and_have_their_tracebacks(clients, capsys)
 
 def test_without_kept_arguments_the_variable_is_named(clients):
     fail(clients.redis, "shop.work", "KeyError")
-    with pytest.raises(StackError, match="no failed task is kept") as caught:
+    with pytest.raises(StackError, match="no failed task is saved") as caught:
         tasks.tasks(HERE, failed=True, again=True, yes=True)
     assert "stack_keep_failed_arguments: true" in caught.value.hint
 
@@ -95,7 +95,7 @@ def test_a_task_that_the_broker_does_not_take_stays_kept(clients, monkeypatch):
 
     fail(clients.redis, "shop.work", "KeyError", identifier="a")
     monkeypatch.setattr("kombu.Producer.publish", refuse)
-    with pytest.raises(StackError, match="stays kept: its queue takes no more messages"):
+    with pytest.raises(StackError, match="is still saved: its queue takes no more messages"):
         tasks.tasks(HERE, failed=True, again=True, yes=True)
     assert [one.id for one in kept.list_messages(clients.redis)] == ["a"]
 

@@ -67,7 +67,7 @@ def test_check_only_tells(site: Site, capsys: pytest.CaptureFixture[str]) -> Non
     fix.fix(site.environment, "permissions", check=True)
     assert site.runs == ["permissions check"]
     assert capsys.readouterr().out.splitlines() == [
-        "web1: 1 would be put right",
+        "web1: 1 would be fixed",
         "  /var/lib/redis: root:root 0777 -> redis:redis 0750",
     ]
 
@@ -86,14 +86,14 @@ def test_with_consent_it_is_done_and_proven(
     monkeypatch.setattr(report, "confirm", lambda question: True)
     fix.fix(site.environment, "permissions", yes=not consent)
     assert site.runs == [*(["permissions check"] if consent else []), "permissions", "proof"]
-    assert "web1: 1 put right" in capsys.readouterr().out
+    assert "web1: 1 fixed" in capsys.readouterr().out
 
 
 def test_there_is_nothing_to_ask_when_all_is_right(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
     site.things = []
     fix.fix(site.environment, "permissions")
     assert site.runs == ["permissions check", "permissions", "proof"]
-    assert "web1: nothing put right" in capsys.readouterr().out
+    assert "web1: nothing fixed" in capsys.readouterr().out
 
 
 def test_what_was_done_is_told_also_when_the_rest_is_refused(
@@ -102,7 +102,7 @@ def test_what_was_done_is_told_also_when_the_rest_is_refused(
     site.fails = True
     with pytest.raises(StackError, match="is a link"):
         fix.fix(site.environment, "permissions", yes=True)
-    assert "web1: 1 put right" in capsys.readouterr().out
+    assert "web1: 1 fixed" in capsys.readouterr().out
     assert site.runs == ["permissions"]
 
 

@@ -225,8 +225,8 @@ def test_all_fixes_what_is_safe_and_lists_the_rest(site: Site, capsys: pytest.Ca
     assert fix.fix(ENVIRONMENT, all=True, yes=True) == 1
     assert site.did == ["redis/save on web1"]
     said = capsys.readouterr().out
-    assert "left to you: redis/asked on web1: redis/asked is wrong\n  hint: do redis/asked" in said
-    assert "left to you: redis/hand" in said
+    assert "to fix by hand: redis/asked on web1: redis/asked is wrong\n  hint: do redis/asked" in said
+    assert "to fix by hand: redis/hand" in said
 
 
 def test_all_looks_again_for_what_was_hidden_and_proves_at_the_end(
@@ -330,7 +330,7 @@ def test_a_service_is_restarted_only_if_its_declared_files_do_not_end_the_proble
     monkeypatch.setattr(fix, "_plays", lambda _: 0)
     monkeypatch.setattr(playbooks, "run", run)
     monkeypatch.setattr(fix.service_fix, "carry_out", carry_out)
-    drift = [{"owner": "celery_beat", "kind": "file", "name": "/unit", "why": "`/unit` has other content"}]
+    drift = [{"owner": "celery_beat", "kind": "file", "name": "/unit", "why": "`/unit` has been modified"}]
     sections = {"pulse": {"services": {"stack-beat": {"running": True}}}, "facts": {"drift": drift}}
     site.evidence = [app_evidence("web1", 1000.0, sections)]
     site.has("beat/hangs")

@@ -96,7 +96,7 @@ def test_a_number_for_the_time_leads_to_the_option_for_lines():
 
 @pytest.mark.parametrize("since", ["10 minutes ago", "yesterday", "25:00", "9:3", "-5m"])
 def test_another_word_is_no_time(environment: Environment, since: str) -> None:
-    with pytest.raises(StackError, match=f"`{since}` is no time"):
+    with pytest.raises(StackError, match=f"`{since}` is not a time"):
         verb.logs(environment, since=since)
 
 
@@ -126,18 +126,18 @@ def test_all_hosts_are_followed_at_once_and_one_that_ends_is_named(environment, 
         "localhost | no end of line",
         "web2      | plain",
     ]
-    assert "host web2 is no longer followed: its reader ended with status 3" in said.err
+    assert "host web2 is no longer followed: its reader exited with status 3" in said.err
 
 
 def test_a_host_that_refuses_does_not_stop_the_others(environment, readers, monkeypatch, capsys):
     def refuse(*_):
-        raise StackError("host web2 cannot be entered", "ssh web2")
+        raise StackError("host web2 cannot be reached", "ssh web2")
 
     readers.update(systemd="echo here", supervisord="")
     monkeypatch.setattr(Ssh, "_privileged", refuse)
     verb.logs(environment, "worker", follow=True)
     said = capsys.readouterr()
-    assert said.out == "localhost | here\n" and "host web2 cannot be entered" in said.err
+    assert said.out == "localhost | here\n" and "host web2 cannot be reached" in said.err
 
 
 def test_ctrl_c_ends_the_readers_that_no_signal_reaches(environment, readers, monkeypatch):

@@ -94,7 +94,7 @@ def test_a_healthy_stack_has_no_fault() -> None:
 def test_a_worker_that_runs_but_does_not_consume_is_named() -> None:
     pulse = _pulse()
     pulse["broker"]["consumers"].pop()
-    assert _said(pulse) == ["`stack-worker-math` runs and takes nothing from the queue `math`"]
+    assert _said(pulse) == ["`stack-worker-math` is running, but takes no tasks from the queue `math`"]
 
 
 def test_consumers_are_counted_where_connections_cannot_be_seen() -> None:
@@ -104,22 +104,22 @@ def test_consumers_are_counted_where_connections_cannot_be_seen() -> None:
     assert _said(pulse) == []
     pulse["broker"]["queues"][1]["consumers"] = 1
     assert _said(pulse) == [
-        "`stack-worker-default` runs and takes nothing from the queue `math`",
-        "`stack-worker-math` runs and takes nothing from the queue `math`",
+        "`stack-worker-default` is running, but takes no tasks from the queue `math`",
+        "`stack-worker-math` is running, but takes no tasks from the queue `math`",
     ]
 
 
 @pytest.mark.parametrize(
     ("path", "value", "said"),
     [
-        (("broker", "alarms"), ["memory"], "RabbitMQ has its memory alarm and blocks publishers"),
+        (("broker", "alarms"), ["memory"], "RabbitMQ has raised its memory alarm and blocks publishers"),
         (("broker",), {"fault": "the management API is silent"}, "the management API is silent"),
         (
             ("backend", "persistence", "aof_last_write_status"),
             "err",
-            "Redis takes no writes: its last append-only write failed (aof_last_write_status:err)",
+            "Redis refuses writes: its last append-only write failed (aof_last_write_status:err)",
         ),
-        (("flower", "stack-flower"), {"healthy": False}, "stack-flower says that it is not healthy"),
+        (("flower", "stack-flower"), {"healthy": False}, "stack-flower reports that it is not healthy"),
         (("broker", "queues"), [], "the vhost `app` has no queue `default`"),
     ],
 )
@@ -147,7 +147,7 @@ def test_services_that_are_not_there_need_up() -> None:
 def test_a_service_that_ends_after_each_start_is_named_while_it_runs() -> None:
     pulse = _pulse()
     pulse["services"]["stack-beat"] |= {"restarts": 9, "since": 997.0}
-    assert _said(pulse) == ["stack-beat is crashing on localhost (started again 9 times)"]
+    assert _said(pulse) == ["stack-beat is crashing on localhost (restarted 9 times)"]
     pulse["services"]["stack-beat"]["since"] = 900.0
     assert _said(pulse) == []
 

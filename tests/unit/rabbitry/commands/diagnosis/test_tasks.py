@@ -119,7 +119,7 @@ def test_a_dead_letter_is_sent_as_it_is_and_an_ended_task_as_a_new_one(
 
 
 def test_nothing_is_sent_if_one_cannot_be(environment: Environment, broker: Broker) -> None:
-    with pytest.raises(StackError, match="nothing has the arguments of the task `b`"):
+    with pytest.raises(StackError, match="the arguments of the task `b` are not known"):
         verb.send_again(environment, ["a", "b"])
     assert broker.done == []
 
@@ -201,7 +201,7 @@ def test_a_queue_that_counts_no_message_is_not_purged_unasked(
 
 def test_an_ended_task_is_not_revoked(environment: Environment, records: dict[str, dict[str, Any]]) -> None:
     records["b"] = RECORD
-    with pytest.raises(StackError, match="`b` has ended already: SUCCESS"):
+    with pytest.raises(StackError, match="`b` has already finished: SUCCESS"):
         verb.revoke_tasks(environment, ["b"])
 
 

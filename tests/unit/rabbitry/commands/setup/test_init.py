@@ -152,7 +152,7 @@ def test_a_project_replaces_no_stack_that_came_after_its_init(here: Machine, mon
     shop = here.project("shop")
     early, team = here.init(shop), here.team()
     monkeypatch.setattr(guard, "is_local", lambda environment: True)
-    with pytest.raises(StackError, match=f"was set up from `{team}` meanwhile"):
+    with pytest.raises(StackError, match=f"was set up from `{team}` in the meantime"):
         guard.check(early, invocation("up"))
     guard.check(here.init(shop), invocation("up"))
     assert here.at(shop).root == team

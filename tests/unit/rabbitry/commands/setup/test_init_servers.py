@@ -270,7 +270,7 @@ def test_nobody_applies_the_variables_of_a_clone_without_the_secrets(here, monke
     assert playbooks.run(playbook, prod) == "played"
     secrets.unlink()
     assert playbooks.run(playbook, prod, check=True) == "played"
-    with pytest.raises(StackError, match="this clone lacks") if is_refused else nullcontext():
+    with pytest.raises(StackError, match="this clone does not have") if is_refused else nullcontext():
         playbooks.run(playbook, prod)
 
 

@@ -63,7 +63,9 @@ def test_a_second_beat_is_one_that_is_not_the_service_s(command: str) -> None:
     assert beat.double(stack(), evidence(own, (BEAT, WORKER))) is None
     found = beat.double(stack(), evidence(own, (BEAT, WORKER, process(12, command, "other.service"))))
     assert found
-    assert found.wrong == "a beat runs besides stack-beat: process 12 of celery in other.service"
+    assert (
+        found.wrong == "a second beat runs in addition to stack-beat: process 12 of celery in other.service"
+    )
     assert found.evidence[0].startswith("12: ")
 
 
@@ -71,7 +73,7 @@ def test_a_stopped_process_is_frozen() -> None:
     own = {"stack-beat": state(pid=10)}
     assert beat.frozen(stack(), evidence(own, (BEAT, WORKER))) is None
     found = beat.frozen(stack(), evidence(own, (BEAT | {"state": "T"},)))
-    assert found and found.wrong == "stack-beat (process 10) is stopped by a signal: it sends nothing"
+    assert found and found.wrong == "stack-beat (process 10) was suspended by a signal, and sends no tasks"
 
 
 @pytest.mark.parametrize(("check", "service"), [(beat.down, "stack-beat"), (flower.down, "stack-flower")])
@@ -97,7 +99,7 @@ def test_a_service_is_down_unless_it_waits_for_a_server(check: Any, service: str
 def test_the_order_of_a_flower_s_options(command: str, option: str) -> None:
     found = flower.old_start_line(stack(), evidence({}, (process(20, command),)))
     assert (found is not None) is bool(option)
-    assert found is None or f"`{option}` behind `flower`" in found.wrong
+    assert found is None or f"`{option}` after the word `flower`" in found.wrong
 
 
 def test_flower_is_empty_when_the_broker_does_not_know_it() -> None:

@@ -114,9 +114,9 @@ MIXED = "celery.exceptions.ImproperlyConfigured: Cannot mix new and old setting 
         (
             "worker_frozen",
             evidence(processes=[process(state="T")]),
-            f"process 1090 of `{SERVICE}` is stopped",
+            f"process 1090 of `{SERVICE}` was suspended",
         ),
-        ("no_answer", evidence(app=application(nodes={})), f"its node `{NODE}` does not answer"),
+        ("no_answer", evidence(app=application(nodes={})), f"its Celery node `{NODE}` does not answer"),
         (
             "queue_not_consumed",
             evidence(app=application(sends_to=[*STACK.app.queues, "urgent"])),
@@ -125,7 +125,7 @@ MIXED = "celery.exceptions.ImproperlyConfigured: Cannot mix new and old setting 
         (
             "root_pickle",
             evidence(app=application(conf={"accept_content": ["pickle", "json"]})),
-            "accepts messages written as pickle",
+            "accepts messages serialized with pickle",
         ),
         (
             "wrong_app",
@@ -140,12 +140,12 @@ MIXED = "celery.exceptions.ImproperlyConfigured: Cannot mix new and old setting 
         (
             "shadow_module",
             evidence(app={"error": "ImportError: x", "shadows": ["/opt/rabbitry/current/celery.py"]}),
-            "`/opt/rabbitry/current/celery.py` hides the package",
+            "`/opt/rabbitry/current/celery.py` shadows the package",
         ),
         (
             "mixed_settings",
             evidence(app={"error": MIXED}),
-            "mixes names of settings: Cannot mix new and old setting keys",
+            "mixes old and new setting names: Cannot mix new and old setting keys",
         ),
         (
             "ignored_settings",
@@ -282,8 +282,8 @@ def test_a_queue_that_a_worker_has_and_does_not_take_is_fixed_by_the_fix() -> No
 @pytest.mark.parametrize(
     ("state", "restarts", "age", "said"),
     [
-        ("running", 7, 3, f"{SERVICE} is crashing (started again 7 times)"),
-        ("starting", 7, 0, f"{SERVICE} is crashing (started again 7 times)"),
+        ("running", 7, 3, f"{SERVICE} is crashing (restarted 7 times)"),
+        ("starting", 7, 0, f"{SERVICE} is crashing (restarted 7 times)"),
         ("running", 7, 300, None),
         ("running", 1, 3, None),
     ],

@@ -45,16 +45,17 @@ def troubles(served: dict[str, Any], files: dict[str, str] | None = None) -> dic
     [
         (leaf(), "127.0.0.1", "", ""),
         (leaf(59), "127.0.0.1", "", ""),
-        (leaf(72), "127.0.0.1", "ends_soon", "the certificate of rabbitmq-server ends in 18 days"),
-        (leaf(100), "127.0.0.1", "ended", "has ended"),
-        (leaf(ca=authority.new_ca()), "127.0.0.1", "unknown_ca", "does not lead to a CA that clients trust"),
+        (leaf(72), "127.0.0.1", "ends_soon", "the certificate of rabbitmq-server expires in 18 days"),
+        (leaf(100), "127.0.0.1", "ended", "has expired"),
+        (leaf(ca=authority.new_ca()), "127.0.0.1", "unknown_ca", "is not signed by a CA that clients trust"),
         # The CA's own one is for no server at all.
-        (CA, "127.0.0.1", "other_name", "is for nobody, and clients call it `127.0.0.1`"),
+        (CA, "127.0.0.1", "other_name", "is valid for nobody, but clients connect to `127.0.0.1`"),
         (
             leaf(0, "db-2"),
             OTHER_ADDRESS,
             "other_name",
-            "is for `db-2`, `localhost`, `127.0.0.1`, `0:0:0:0:0:0:0:1`, and clients call it `0.0.0.0`",
+            "is valid for `db-2`, `localhost`, `127.0.0.1`, `0:0:0:0:0:0:0:1`, but clients connect to "
+            "`0.0.0.0`",
         ),
     ],
     ids=["good", "old", "ends_soon", "ended", "unknown_ca", "no_server", "other_name"],
@@ -77,7 +78,7 @@ def test_a_certificate_beside_another_key_is_found(tmp_path: Path) -> None:
     found = evidence.key_mismatches(tmp_path)
     assert list(found) == [str(tmp_path / "redis.crt")]
     good = {"host": "h", "port": 1, "ends": NOW.timestamp() + 10**7, "code": 0, "error": "", "names": []}
-    assert troubles(good, found) == {"other_key": f"`{tmp_path}/redis.crt` does not fit the key beside it"}
+    assert troubles(good, found) == {"other_key": f"`{tmp_path}/redis.crt` does not match its private key"}
 
 
 def test_a_stack_without_tls_has_no_such_problems() -> None:
@@ -99,4 +100,6 @@ def test_a_stack_without_tls_has_no_such_problems() -> None:
 def test_a_certificate_ends_soon_by_its_own_lifetime(lasts: int, left: int, says: str) -> None:
     ends = NOW.timestamp() + left * 3600
     found = troubles({"begins": ends - lasts * 3600, "ends": ends, "code": 0})
-    assert [text.partition("ends in ")[2].partition(",")[0] for text in found.values()] == [says] * bool(says)
+    assert [text.partition("expires in ")[2].partition(",")[0] for text in found.values()] == [says] * bool(
+        says
+    )

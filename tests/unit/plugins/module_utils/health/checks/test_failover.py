@@ -104,7 +104,7 @@ def test_a_sentinel_that_does_not_run_is_named_on_its_host() -> None:
 def test_a_lost_quorum_is_told_once() -> None:
     silent = {"s2": GONE, "s3": GONE}
     found = findings(host("s1", sentinels=silent))
-    assert found["sentinel_quorum"].wrong == "1 of 3 sentinels answer: nobody can take over from the master"
+    assert found["sentinel_quorum"].wrong == "1 of 3 sentinels answer, so no failover is possible"
     assert len(found["sentinel_quorum"].evidence) == 2
     assert "sentinel_quorum" not in findings(host("s2", sentinels=silent))
     assert findings(host("s1", sentinels={"s3": GONE})) == {}
@@ -128,12 +128,15 @@ def test_a_second_master_is_named_and_the_meant_one_is_not() -> None:
     )
     assert "masters" not in findings(host("s1", nodes=two))
     silent = dict.fromkeys(NAMES, GONE)
-    assert "no sentinel says" in findings(host("s1", nodes=two, sentinels=silent))["masters"].wrong
+    assert "no sentinel names a master" in findings(host("s1", nodes=two, sentinels=silent))["masters"].wrong
 
 
 def test_no_master_is_told_once() -> None:
     none = {"s1": GONE}
-    assert findings(host("s2", nodes=none))["masters"].wrong == "no Redis is master: none takes writes"
+    assert (
+        findings(host("s2", nodes=none))["masters"].wrong
+        == "no Redis server is the master, so none accepts writes"
+    )
     assert "masters" not in findings(host("s3", nodes=none))
 
 
@@ -147,7 +150,7 @@ def test_a_replica_without_its_master_says_why() -> None:
 def test_no_beat_is_told_when_a_takeover_is_overdue() -> None:
     found = findings(host(ticks=[(30.0, "gen7@s2")]))["none_active"]
     assert found.wrong == "none of the beats on s2 and s3 is active: the last tick is 30 s old"
-    assert "there was never a tick" in findings(host(ticks=[]))["none_active"].wrong
+    assert "no tick was ever sent" in findings(host(ticks=[]))["none_active"].wrong
     assert findings(host(ticks=[(17.0, "gen7@s2")])) == {}
     assert findings(host(ticks=[(30.0, "gen7@s2")]), stack(beats=1)) == {}
     assert findings(host("s2", ticks=[(30.0, "gen7@s2")])) == {}

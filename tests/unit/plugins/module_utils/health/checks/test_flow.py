@@ -35,8 +35,8 @@ def test_tasks_behind_processes_that_all_hang_are_a_finding(app):
     (found,) = seen(worker(900, 390, reserved=8), answer=broker(64), app=app).findings
     assert (found.slug, found.evidence[0]) == (STALLED, "shop.fetch for 15 min")
     assert found.wrong == (
-        "the work stands still: 64 tasks wait in `default` for `default@web1`, "
-        "which has run `shop.fetch` and 1 more for 6 min 30 s"
+        "tasks are stuck: 64 tasks wait in `default` for `default@web1`, which has run `shop.fetch` and 1 "
+        "more for 6 min 30 s"
     )
 
 
@@ -78,9 +78,8 @@ def test_of_a_long_task_status_says_what_is_known(capsys):
     overview = seen(worker(130, 120, reserved=2), answer=broker(10), flow=behind(held={"default": 90}))
     text = " ".join(shown(overview, capsys).split())
     assert text.startswith(
-        "local: nothing wrong; no task has ended in the last hour, longest wait 90 s "
-        "note: 10 tasks wait in `default` for `default@web1`, "
-        "which has run `shop.fetch` and 1 more for 2 min"
+        "local: nothing wrong; no task has finished in the last hour, longest wait 90 s note: 10 tasks "
+        "wait in `default` for `default@web1`, which has run `shop.fetch` and 1 more for 2 min"
     )
 
 
@@ -89,13 +88,13 @@ def test_of_a_long_task_status_says_what_is_known(capsys):
 )
 def test_a_queue_that_cannot_be_judged_is_in_the_first_line(workers, capsys):
     text = shown(seen(*workers, answer=HOLDS), capsys)
-    assert text.startswith("local: no findings; not checked: the wait in the queue `default`;")
+    assert text.startswith("local: no findings; not checked: the waiting time in the queue `default`;")
     assert "nothing wrong" not in text
 
 
 def test_without_the_record_of_tasks_the_first_line_says_so(capsys):
     text = shown(seen(app={"task_outcomes": False}, answer={**broker(), "left_out": "no API"}), capsys)
-    assert text.startswith("local: no findings; not checked: the tasks' outcomes and 1 more; no task waits\n")
+    assert text.startswith("local: no findings; not checked: task outcomes and 1 more; no task waits\n")
 
 
 def test_a_known_cause_and_the_watchers_count_add_no_second_finding():
@@ -118,7 +117,7 @@ def test_under_dev_a_queue_without_a_worker_is_a_finding():
 def test_while_dev_starts_the_workers_a_backlog_is_not_checked():
     overview = seen(answer=broker(9, 0), flow={"is_starting": True}, app=DEV)
     assert not overview.findings and overview.document()["unseen"] == {
-        "the wait in the queue `default`": "`dev` is starting the workers"
+        "the waiting time in the queue `default`": "`dev` is starting the workers"
     }
 
 
@@ -175,11 +174,11 @@ def test_an_overdue_entry_of_the_schedule_is_a_finding(app):
 @pytest.mark.parametrize(
     ("ready", "flow", "line"),
     [
-        (0, behind(), "nothing wrong; no task has ended in the last hour, no task waits"),
+        (0, behind(), "nothing wrong; no task has finished in the last hour, no task waits"),
         (
             87,
             behind(held={"default": 360}),
-            "1 finding; no task has ended in the last hour, longest wait 6 min",
+            "1 finding; no task has finished in the last hour, longest wait 6 min",
         ),
         (0, behind(held={"": 360}), "1 finding"),
         (87, behind(heads={"default": (360, 361)}), "1 finding"),
@@ -190,12 +189,12 @@ def test_an_overdue_entry_of_the_schedule_is_a_finding(app):
         (
             99828,
             behind(full_for=400, received=4000),
-            "1 finding; no task has ended in the last hour, longest wait 7 min",
+            "1 finding; no task has finished in the last hour, longest wait 7 min",
         ),
         (
             99828,
             behind(full_for=40, received=400),
-            "nothing wrong; no task has ended in the last hour, longest wait 40 s",
+            "nothing wrong; no task has finished in the last hour, longest wait 40 s",
         ),
         (9, behind(full_for=400, received=4000), "no findings; not checked: the wait"),
     ],
@@ -249,5 +248,5 @@ def test_the_watchers_count_replaces_the_estimate_only_if_it_saw_the_backlog_beg
 
 
 def test_a_measure_that_the_record_lacks_is_not_checked():
-    assert list(seen(work={}).unseen) == ["the tasks' outcomes"]
+    assert list(seen(work={}).unseen) == ["task outcomes"]
     assert list(seen(work={"app": {"schedule": None}}).unseen) == ["the schedule"]

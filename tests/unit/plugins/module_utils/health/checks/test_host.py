@@ -55,9 +55,9 @@ def test_the_shells_lost_the_tools() -> None:
 
 
 def test_what_was_changed_by_hand_is_named_and_a_stopped_service_is_not() -> None:
-    seen = drifted(*[("flower", "file", f"`/etc/{number}` has other content") for number in range(9)])
+    seen = drifted(*[("flower", "file", f"`/etc/{number}` has been modified") for number in range(9)])
     (found,) = host.changed_by_hand(stack(), seen)
-    assert found.wrong == "`/etc/0` has other content"
+    assert found.wrong == "`/etc/0` has been modified"
     assert found.evidence[-1] == "and 3 more" and len(found.evidence) == 6
     stopped = drifted(("redis", "service", "the service redis-server is not running"))
     assert host.changed_by_hand(stack(), stopped) == []
@@ -82,14 +82,14 @@ RUN |= {"since": NOW, "age": 60.0, "at_work": False}
 def test_a_run_that_stopped_halfway_is_not_taken_for_somebody_s_change(
     facts: dict[str, Any], slug: str
 ) -> None:
-    change = {"owner": "flower", "kind": "file", "name": "x", "why": "`/etc/x` has other content"}
+    change = {"owner": "flower", "kind": "file", "name": "x", "why": "`/etc/x` has been modified"}
     seen = evidence(facts={**facts, "drift": [change]})
     unfinished, changed = host.unfinished_run(stack(), seen), host.changed_by_hand(stack(), seen)
     assert [bool(unfinished), bool(changed)] == [slug == "unfinished", slug == "changed"]
     if unfinished:
-        assert unfinished.wrong == "the last `up` did not end on this host"
-        assert unfinished.evidence[0].startswith("`anna` on `laptop` began it at ")
-        assert unfinished.evidence[1:] == ("`/etc/x` has other content",)
+        assert unfinished.wrong == "the last `up` did not finish on this host"
+        assert unfinished.evidence[0].startswith("`anna` on `laptop` started it at ")
+        assert unfinished.evidence[1:] == ("`/etc/x` has been modified",)
     assert host.unfinished_run(stack(), evidence(facts={**facts, "drift": []})) is None
 
 
@@ -106,7 +106,7 @@ def test_daemons_of_root_and_signs_of_an_intrusion_are_passed_on() -> None:
     seen = evidence(facts={"by_hand": [daemon], "suspicions": [sign]})
     found = host.daemon_as_root(stack(), seen)
     assert found and found.wrong == daemon["message"]
-    assert found.evidence == ("to end it: sudo kill 7 && ./inv up",)
+    assert found.evidence == ("to stop it: sudo kill 7 && ./inv up",)
     smell = host.intrusion(stack(), seen)
     assert smell and (smell.wrong, smell.evidence) == (sign["message"], ("ls -la /x",))
     clean = evidence(facts={"by_hand": [], "suspicions": []})

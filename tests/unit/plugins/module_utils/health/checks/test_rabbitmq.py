@@ -75,20 +75,20 @@ RUNNING = [
     (
         "resource_alarm",
         evidence(answers={"nodes": [{**SERVER, "mem_alarm": True, "mem_limit": 1_000_000}]}),
-        "RabbitMQ has its memory alarm and blocks publishers: "
-        "rabbit@localhost uses 150 MB of memory, its limit is 1 MB",
+        "RabbitMQ has raised its memory alarm and blocks publishers: rabbit@localhost uses 150 MB of "
+        "memory, its limit is 1 MB",
     ),
     (
         "resource_alarm",
         evidence(answers={"nodes": [{**SERVER, "disk_free_alarm": True, "disk_free_limit": 9e11}]}),
-        "RabbitMQ has its disk alarm and blocks publishers: "
-        "rabbit@localhost has 78 GB of disk left, its limit is 900 GB",
+        "RabbitMQ has raised its disk alarm and blocks publishers: rabbit@localhost has 78 GB of disk "
+        "left, its limit is 900 GB",
     ),
     (
         "consumer_timeout",
         evidence({"settings": {"consumer_timeout": "10000"}}),
-        "`consumer_timeout = 10000` in rabbitmq.conf ends tasks that run longer than 10 s, "
-        "and the longest task may take 300 s",
+        "`consumer_timeout = 10000` in rabbitmq.conf interrupts tasks that run longer than 10 s, but the "
+        "longest task may take 300 s",
     ),
     (
         "bad_credentials",
@@ -118,7 +118,7 @@ RUNNING = [
                 "login": {**LOGIN, "code": 530, "text": "NOT_ALLOWED - vhost app not found"},
             }
         ),
-        "the virtual host `app` is closed to the application: it does not exist",
+        "the application cannot use the virtual host `app`: it does not exist",
     ),
     (
         "permission_missing",
@@ -133,7 +133,7 @@ RUNNING = [
     (
         "inequivalent_arg",
         evidence(answers={"queues": [{**ANSWERS["queues"][0], "type": "classic"}]}),
-        "the queue `default` is of type classic, workers declare it as quorum",
+        "the queue `default` is of type classic, but workers declare it as quorum",
     ),
     (
         "guest_enabled",

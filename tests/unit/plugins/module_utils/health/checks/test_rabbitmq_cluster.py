@@ -57,7 +57,7 @@ def test_the_first_node_that_runs_tells_of_a_missing_one() -> None:
     found = member_missing(stack(), seen("q2", said))
     assert found == Finding(
         "the node `rabbit@q1` on q1 is not running in the cluster",
-        ("the queue `math` on the virtual host `app` misses its member on `rabbit@q1`",),
+        ("the queue `math` on the virtual host `app` is missing its member on `rabbit@q1`",),
         subject="rabbit@q1",
         patience=120,
     )
@@ -67,8 +67,8 @@ def test_the_first_node_that_runs_tells_of_a_missing_one() -> None:
     ("one", "words"),
     [
         (queue(NODES, NODES[:1], ""), "has no leader: 1 of its 3 members are online"),
-        (queue(NODES[:2], NODES[:2], NODES[0]), "has 2 members, and there are 3 nodes"),
-        (queue(NODES, NODES[:2], NODES[0]), "misses its member on `rabbit@q3`"),
+        (queue(NODES[:2], NODES[:2], NODES[0]), "has 2 members, but there are 3 nodes"),
+        (queue(NODES, NODES[:2], NODES[0]), "is missing its member on `rabbit@q3`"),
     ],
 )
 def test_a_queue_that_is_short_of_members_is_named(one: dict[str, Any], words: str) -> None:
@@ -88,14 +88,14 @@ def test_a_node_that_waits_for_a_majority_says_so_itself() -> None:
 
 def test_nodes_that_went_on_without_each_other_are_named() -> None:
     found = partition(stack(), seen("q1", answers(NODES, HEALTHY, partitions={"rabbit@q1": ["rabbit@q3"]})))
-    assert found and found.wrong == "`rabbit@q1` and rabbit@q3 went on without each other"
+    assert found and found.wrong == "`rabbit@q1` and rabbit@q3 are separated by a network partition"
 
 
 def test_a_node_that_goes_on_without_a_majority_is_named() -> None:
     """RabbitMQ 4.2 and later pause no node."""
     found = partition(stack(), seen("q3", answers(NODES[2:])))
     assert found and found.wrong.startswith(
-        "`rabbit@q3` sees none of the other nodes: 1 of 3 are no majority"
+        "`rabbit@q3` sees none of the other nodes: 1 of 3 are not a majority"
     )
     assert partition(stack(), seen("q1", answers(NODES[:2]))) is None
 
@@ -106,7 +106,7 @@ def test_nodes_are_listed_and_what_is_missing_is_counted(capsys: pytest.CaptureF
     assert show(stack(), answers(NODES[:2])["nodes"], [short]) == 1
     said = capsys.readouterr().out
     assert "rabbit@q3  q3    not running  0      0       1" in said
-    assert "misses its member on `rabbit@q3`" in said
+    assert "is missing its member on `rabbit@q3`" in said
     assert show(stack(), answers(NODES[:2])["nodes"], [short], as_json=True) == 1
     document = json.loads(capsys.readouterr().out)
     assert document["nodes"][2]["state"] == "not running" and len(document["missing"]) == 1
@@ -199,7 +199,7 @@ def test_queues_that_run_or_that_no_worker_needs_explain_nothing() -> None:
 )
 def test_doctor_names_the_classic_queues_of_a_cluster(of_stack: Stack, name: str, hint: str) -> None:
     found = classic_queues(of_stack, seen("q1", answers(NODES, classic(name))))
-    assert found and f"`{name}` is a classic queue without copies" in found.wrong and hint in found.command
+    assert found and f"`{name}` is an unreplicated classic queue" in found.wrong and hint in found.command
     assert classic_queues(of_stack, seen("q1", answers(NODES, HEALTHY))) is None
     alone = replace(of_stack, brokers=of_stack.brokers[:1])
     assert classic_queues(alone, seen(alone.broker_endpoint.on, answers(NODES[:1], classic(name)))) is None

@@ -59,8 +59,8 @@ STARTS = [
             f"{STAMP} [error] <0.214.0> Feature flags: `stream_single_active_consumer`: required feature "
             "flag not enabled! It must be enabled before upgrading RabbitMQ."
         ),
-        "the data of an older RabbitMQ lack the feature flag `stream_single_active_consumer`, "
-        "which the installed one requires",
+        "the data was written by an older RabbitMQ without the feature flag `stream_single_active_consumer`, "
+        "which the installed version requires",
     ),
     (
         "erlang_incompatible",

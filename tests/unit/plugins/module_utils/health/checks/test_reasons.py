@@ -134,7 +134,7 @@ def test_an_alarm_names_its_host_while_the_figures_are_still_below_the_limit(fla
     nodes = [answer["nodes"][0], {**answer["nodes"][0], "name": "rabbit@h2", **flags}]
     answer["nodes"] = [rabbitmq_figures.node_figures(node, health) for node in nodes]
     (finding,) = checks()["rabbitmq/resource_alarm"](cluster(), look(answer=answer).evidence)
-    assert finding.wrong == "RabbitMQ on h2 has its memory alarm and blocks publishers"
+    assert finding.wrong == "RabbitMQ on h2 has raised its memory alarm and blocks publishers"
 
 
 def examined(host="", **peers):

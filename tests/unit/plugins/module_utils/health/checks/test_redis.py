@@ -79,7 +79,7 @@ RDB = "Failed opening the temp RDB file temp-1410.rdb (in server root dir /var/l
 ROOTS = ("directory", "/var/lib/redis", "`/var/lib/redis` has user `root`, not `redis`")
 FAILED = {"rdb_last_bgsave_status": "err"}
 NO_FORK = "1:M 23 Nov 2026 19:00:00.000 # Can't save in background: fork: Cannot allocate memory"
-SIGN = "`/etc/redis/redis.conf` makes Redis write to `/etc/crontab`, and `/var/lib/redis` is declared"
+SIGN = "`/etc/redis/redis.conf` makes Redis write to `/etc/crontab` instead of `/var/lib/redis`"
 
 
 @pytest.mark.parametrize(
@@ -129,7 +129,7 @@ def test_redis_that_runs_or_is_down(seen: Evidence, slugs: str, words: str) -> N
           ">>> 'nonsense yes'", "Bad directive or wrong number of arguments"],
          "configuration_invalid", "'nonsense yes'"),
         (["# Fatal error, can't open config file '/etc/redis/redis.conf': Permission denied"],
-         "file_owner", "may not read a file"),
+         "file_owner", "has no permission to read a file"),
         (["Can't open the log file: Permission denied"], "file_owner", ""),
         (["# Fatal error: can't open the RDB file dump.rdb for reading: Permission denied",
           "# Fatal error loading the DB, check server logs. Exiting."], "file_owner", ""),

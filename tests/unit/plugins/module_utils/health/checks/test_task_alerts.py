@@ -81,7 +81,7 @@ def test_an_entry_is_overdue_only_while_beat_runs():
 
 
 def test_tasks_wait_in_any_queue():
-    assert said(**WAITS) == ["tasks wait for 6 min or more in the queue `default` (50 waiting)"]
+    assert said(**WAITS) == ["tasks have waited for 6 min or more in the queue `default` (50 waiting)"]
     history = {"waits": {"app": {"theirs": 301.0}}}
     assert said(answer=with_queue("theirs", ready=3, consumers=1), queue_history=history)
     assert said(**WAITS, services={WORKER: {"state": "stopped"}}) == ["stack-worker-default is stopped"]
@@ -107,8 +107,8 @@ def test_dead_letters_near_their_limit(limit, queue, end):
 
 def test_a_backup_has_an_hour_unless_its_command_fails():
     assert not said(backup=BACKUP)
-    assert said(backup=BACKUP | {"status": "255"})[0].endswith("ended with status 255")
-    assert said(backup=BACKUP | {"made": NOW - 3600})[0].endswith("has not taken it within 1 h")
+    assert said(backup=BACKUP | {"status": "255"})[0].endswith("exited with status 255")
+    assert said(backup=BACKUP | {"made": NOW - 3600})[0].endswith("has not copied it within 1 h")
 
 
 @pytest.mark.parametrize(

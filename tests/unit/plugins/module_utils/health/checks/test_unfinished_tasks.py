@@ -19,10 +19,10 @@ def found(alerts=None, **unfinished):
 
 def test_lost_tasks_are_named_with_their_ids():
     assert found(lost=[{**LOST, "id": name} for name in "abcde"]) == [
-        "the task `shop.charge` (a, b, c and 2 more) was lost on `one@web1`: its worker was killed, and "
-        "nothing sends it again"
+        "the task `shop.charge` (a, b, c and 2 more) was lost on `one@web1`: its worker was killed, and it "
+        "will not be delivered again"
     ]
-    assert found(lost=[{**LOST, "comes_again": True}])[0].endswith("the broker delivers it again")
+    assert found(lost=[{**LOST, "comes_again": True}])[0].endswith("the broker will deliver it again")
 
 
 @pytest.mark.parametrize("since", [{"starts": 1, "comes_again": True}, {"is_revoked": True}])
@@ -36,7 +36,8 @@ def test_an_ignored_task_is_no_finding():
 
 def test_a_repeating_task_is_named_until_it_has_rested():
     assert found(repeated=[{**RUN, "starts": 3}]) == [
-        "the task `shop.charge` (7c1e) begins again and again: at least 3 times, last on `one@web1`"
+        "the task `shop.charge` (7c1e) keeps being redelivered: it started at least 3 times, last on "
+        "`one@web1`"
     ]
     assert not found(repeated=[{**RUN, "starts": 3, "time": NOW - 700}])
 

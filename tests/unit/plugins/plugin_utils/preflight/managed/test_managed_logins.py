@@ -57,7 +57,7 @@ def test_an_address_alone_does_not_put_a_server_of_the_stack_out_of_service() ->
     assert judge_replaced(["brokers", "backends"], ["celery_app"], "web1", "prod.yml") == []
     assert judge_replaced([], ["rabbitmq", "redis"], "web1", "prod.yml") == []
     (fault,) = judge_replaced(["brokers", "backends"], ["redis"], "web1", "prod.yml")
-    assert fault.message.startswith("`stack_backend_url` is set, and host web1 of the group `backends`")
+    assert fault.message.startswith("`stack_backend_url` is set, but host web1 in the group `backends`")
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_an_address_alone_does_not_put_a_server_of_the_stack_out_of_service() ->
         (
             "right",
             "configure access refused",
-            "`shop` lacks a right",
+            "`shop` lacks a permission",
             "set_permissions -p 'a b' shop '.*' '.*'",
         ),
     ],
@@ -92,7 +92,7 @@ def test_each_fault_has_a_command_for_who_can_fix_it(why: str, text: str, messag
 def test_missing_objects_stop_the_run_and_missing_policies_do_not() -> None:
     answer: dict[str, Any] = {"differs": {}, "missing": [], "unseen": "no API", "for_administrator": {}}
     faults, notes = judge_objects(answer, "mq:5672", Path("/state/for-administrator.json"))
-    assert faults == [] and notes[0].message.endswith("is unknown: no API")
+    assert faults == [] and notes[0].message.endswith("that workers reject: no API")
     assert "rabbitmqctl import_definitions for-administrator.json" in notes[0].hint
     queues = [f"queue `{name}` on vhost `shop`" for name in "abcde"]
     (fault,), _ = judge_objects({**answer, "missing": queues}, "mq:5672", Path("/state/x.json"))

@@ -77,7 +77,7 @@ def test_an_ordinary_redis_has_nothing_to_be_said(verdict):
 @pytest.mark.parametrize(
     ("server", "stack", "message", "hint"),
     [
-        (redis(slots=16384), {}, "cannot end chords: it is in cluster mode", "without cluster mode"),
+        (redis(slots=16384), {}, "cannot complete chords: it is in cluster mode", "without cluster mode"),
         (redis(slots=8192), {}, "cannot store results", "without cluster mode"),
         (redis(policy="allkeys-lru"), BROKER, "drops tasks and results", "maxmemory-policy noeviction"),
         (
