@@ -6,6 +6,7 @@ import re
 from dataclasses import replace
 
 from ...model import BACKEND, BROKER, Stack
+from ...tracebacks import fatal_exceptions
 from ..evidence import Evidence
 from ..finding import Finding, not_checked
 from ..limits import STALLED
@@ -41,10 +42,10 @@ def page_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
         if attempt["is_sure"]:
             wrong, lines = f"`{name}` {attempt['fault']}", error_lines(evidence, name)
             lines = lines if kind == "page" else ()
-            if not lines:
-                command = attempt.get("command", command)
-            elif UNBUILT.search(lines[-1]):
+            if lines and UNBUILT.search(lines[-1]):
                 command += "   # if a build makes that file, put its commands into `stack_app_build_commands`"
+            elif not (lines and fatal_exceptions(evidence.log(name))):
+                command = attempt.get("command", command)
             finding = Finding(wrong, lines, subject=name, command=command, patience=STALLED)
         else:
             finding = not_checked(f"the page of `{name}`", attempt["fault"], command)

@@ -18,6 +18,7 @@ from tests.unit.shared.evidence.typed import host_evidence
 from tests.unit.shared.stack.stack_document import document
 
 NAME, PORT, DELAY, FOR_EVER = "stack-program-web", 8000, 2, 1e9
+TRACEBACK = "Traceback (most recent call last):"
 PLACE = ("localhost", NAME)
 FINE, BROKEN = {"fault": "", "is_sure": True}, {"fault": "answers 500", "is_sure": True}
 
@@ -136,12 +137,12 @@ def test_a_failing_page_is_a_warning_in_one_line_after_two_requests(capsys):
     ("log", "hint"),
     [
         ((), "./inv run"),
-        (("KeyError: 'SECRET_KEY'",), f"./inv logs {NAME}"),
-        (("ValueError: Missing staticfiles manifest entry for 'app.css'",), "`stack_app_build_commands`"),
+        (("ERROR Internal Server Error: /",), "./inv run"),
+        ((TRACEBACK, "KeyError: 'SECRET_KEY'"), f"./inv logs {NAME}"),
+        ((TRACEBACK, "ValueError: Missing staticfiles manifest entry"), "`stack_app_build_commands`"),
     ],
 )
 def test_the_hint_of_a_failing_page_follows_its_log(log, hint):
-    log = log and ("Traceback (most recent call last):", *log)
     (finding,) = Program(pages=({**BROKEN, "command": "./inv run"},), listens=[PORT], log=log).findings(PORT)
     assert finding.command.endswith(hint)
 
