@@ -103,6 +103,12 @@ def is_built(files: SourceFiles, folder: PurePosixPath) -> bool:
     return poetry.get("package-mode") is not False and (has_package or any(named_by))
 
 
+def commands(files: SourceFiles, folder: PurePosixPath) -> set[str]:
+    """The project's own commands, as the pyproject.toml in or above a folder declares them."""
+    document = _pyproject(files, home(files, folder))
+    return {*table(document, "project", "scripts"), *table(document, "tool", "poetry", "scripts")}
+
+
 def is_plain(files: SourceFiles, folder: PurePosixPath) -> bool:
     """Whether the packages of a folder come from a requirements file, which has no groups or extras."""
     source = file_to_configure(files, folder) or lock(files, folder)

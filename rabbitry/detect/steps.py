@@ -12,7 +12,7 @@ from pathlib import PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
 
-from rabbitry.detect import web
+from rabbitry.detect import packages, web
 from rabbitry.detect.deployment.process import Command, Process, Stage
 from rabbitry.detect.web import Site, Web
 
@@ -226,4 +226,5 @@ def _words(site: Site, command: Command) -> tuple[str, ...]:
         case "python", [script, *_] if file := command.place.file(site.files, script):
             is_deployed = file.is_relative_to(site.source)
             return (program, os.path.relpath(file, site.source), *rest[1:]) if is_deployed else ()
-    return (program, *rest) if program in ("alembic", "aerich", "flask") else ()
+    is_own = program in ("alembic", "aerich", "flask", *packages.commands(site.files, site.source))
+    return (program, *rest) if is_own else ()

@@ -174,3 +174,10 @@ def test_the_migrations_keep_their_place_in_a_script(tmp_path):
     line = " && ".join(f"python manage.py {name}" for name in ("make_schemas", "migrate", "make_roles"))
     text = text_of(tmp_path, {**SITE, "Procfile": f"web: {line} && gunicorn mill.wsgi"})
     assert text.index("make_schemas") < text.index("django migrate") < text.index("make_roles")
+
+
+@pytest.mark.parametrize(("script", "is_asked"), [("jobs", True), ("other", False)])
+def test_a_command_of_the_project_before_its_worker_is_asked_about(tmp_path, script, is_asked):
+    own = f'[project]\nname = "jobs"\ndependencies = ["celery"]\nscripts = {{{script} = "jobs.cli:main"}}\n'
+    given = {**JOBS, "pyproject.toml": own, "Dockerfile": f"{IMAGE}CMD jobs bootstrap && {WORKER}"}
+    assert any("must run `jobs bootstrap`" in row for row in said(tmp_path, given, "edit")) == is_asked
