@@ -116,7 +116,7 @@ def _entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[En
         elif entry:
             yield entry
         elif variable and (variable.is_needed or variable.may_be_needed) and name not in witnesses.own:
-            kind = Kind.NEEDED if variable.is_needed else Kind.PERHAPS
+            kind = Kind.NEEDED if variable.is_needed or name in witnesses.working else Kind.PERHAPS
             yield Entry(name, Stated(_sample(name, stated), variable.file, variable.line), kind)
         elif variable and variable.is_needed:
             yield Entry(name, Stated("", variable.file, variable.line), Kind.DOTENV)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import configparser
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import PurePosixPath
 
 from rabbitry.detect.deployment import shell_words
@@ -99,12 +99,18 @@ def _service(files: SourceFiles, file: PurePosixPath, name: str, settings: list[
         else:
             unread.append(Stated(key or numbered, origin, line))
     for _, shell.file, shell.line, command in starts:
-        shell.start(shell_words.words_of(command.lstrip("-+!@:"), texts(shell.variables)))
+        known = texts(shell.variables)
+        shell.start([_filled(word, known) for word in shell_words.words_of(command.lstrip("-+!@:"), known)])
     given = {numbered.partition(" ")[2]: text.lower() for _, numbered, text in settings}
     ends = given.get("type") == "oneshot" or file.with_suffix(".timer") in files.names
     ends = ends or given.get("autorestart") == "false" or given.get("startsecs") == "0"
     named = Stated(name, shell.file, shell.line)
     return Process(named, file.parent, stage, shell.found, unread=unread, lasts=not ends)
+
+
+def _filled(word: str, variables: Mapping[str, str]) -> str:
+    """A word with the values of its `${NAME}`, which a supervisor fills in also between single quotes."""
+    return re.sub(r"\$\{(\w+)\}", lambda found: variables.get(found[1], found[0]), word)
 
 
 def _place(files: SourceFiles, directory: str) -> Place:

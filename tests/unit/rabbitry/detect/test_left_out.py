@@ -173,8 +173,8 @@ def test_a_front_end_that_no_release_builds_is_asked_for(tmp_path, step, is_aske
     [("", "jobs.service:3"), ("ExecStart=\nExecStart=$BIN -A jobs.all worker", "jobs.service.d/own.conf:4")],
 )
 def test_a_drop_in_is_part_of_its_unit(tmp_path, added, where):
-    unit = "[Service]\nUser=jobs\nExecStart=/bin/sh -c '${BIN} -A jobs.all worker'\n"
-    drop_in = f"[Service]\nEnvironment=BIN=/srv/venv/bin/celery\n{added}\n"
+    unit = "[Service]\nUser=jobs\nExecStart=/bin/sh -c '${BIN} -A ${APP} worker'\n"
+    drop_in = f"[Service]\nEnvironment=BIN=/srv/venv/bin/celery \"APP='jobs.all'\"\n{added}\n"
     laid(tmp_path, {**JOBS, "jobs.service": unit, "jobs.service.d/own.conf": drop_in})
     project = read_project(tmp_path)
     assert [(one.text, one.where) for one in project.modules] == [("jobs.all", where)]

@@ -267,3 +267,10 @@ def test_only_the_import_shows_an_own_reader_of_dotenv(here: Machine, capsys, ve
     code = 'for a in open(".env"): os.environ.setdefault(*a.split("="))\nos.getenv("RELAY", "far")\n'
     needs(here, project(here, code, {".env": "RELAY=near"}, venv=venv))
     assert ("values for RELAY" in screen(capsys)) != venv
+
+
+@pytest.mark.parametrize("is_read", [True, False])
+def test_a_variable_that_the_import_has_needed_is_asked_for(here: Machine, capsys, is_read: bool) -> None:
+    here.monkeypatch.setenv("SHOP_FILE", "shop.cfg")
+    needs(here, project(here, f'if {is_read}:\n    os.environ["SHOP_FILE"]\n'))
+    assert ("the code needs SHOP_FILE" in screen(capsys)) != is_read
