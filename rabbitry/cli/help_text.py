@@ -26,8 +26,8 @@ PURPOSES = {
 # The commands that the help begins with, and those of which it has only the names.
 EVERYDAY = ("dev", "call", "init", "up", "deploy", "status", "logs", "doctor")
 RARE = ("new", "describe", "images", "nodes", "certificates", "rebuild", "reset")
-# {a command: what its usage line calls its bare word}, where the option's name would not say it.
-WORDS = {"doctor": "PROBLEM", "fix": "PROBLEM"}
+# {an option that takes a bare word: what the usage line calls that word}, where its name would not say it.
+WORDS = {"slug": "PROBLEM"}
 END = f"""\
 {NAME} help COMMAND shows a command's options. Most take --env NAME.
 {NAME} help WORD searches the manual, and help tutorial.md prints that page.
@@ -69,7 +69,7 @@ def page(name: str) -> Path:
 
 def of_command(name: str, text: str, options: Sequence[Argument], bare: str = "") -> str:
     """The help for one command; the value of the option `bare` may stand without that option's name."""
-    word = WORDS.get(name, bare.upper())
+    word = WORDS.get(bare, bare.upper())
     usage = f"Usage: {NAME} {name}{f' [{word}]' if bare else ''}{' [OPTIONS]' if options else ''}"
     paragraphs = [
         part if part.startswith(" ") else textwrap.fill(part, WIDTH, break_on_hyphens=False)

@@ -193,7 +193,9 @@ def test_a_system_that_was_not_yet_run_gets_a_note(identity: str, version: str) 
     # The Red Hat family has only the vendor's broker.
     faults, notes = judge({**SEEN, **system(identity, version)}, replace(WANTED, vendor_version="4.2.10"))
     assert faults == []
-    assert notes == ["host web1 has Some Linux, on which the stack should work but has not been tested"]
+    assert notes == [
+        "host web1 has Some Linux, on which the stack is expected to work but has not been tested"
+    ]
 
 
 @pytest.mark.parametrize(
