@@ -83,8 +83,10 @@ def rolled_back(host: Host) -> str:
 
 def draw(name: str, text: str) -> None:
     """Write a terminal's text as an SVG."""
-    console = Console(record=True, width=COLUMNS, file=io.StringIO())
-    console.print(Text.from_ansi(text))
+    shown = Text.from_ansi(text)
+    # A long path is not broken.
+    console = Console(record=True, width=max(COLUMNS, *map(len, shown.plain.split("\n"))), file=io.StringIO())
+    console.print(shown)
     picture = console.export_svg(title="", theme=DIMMED_MONOKAI, unique_id="terminal")
     # Without the fonts that it would fetch from elsewhere.
     picture = picture[: picture.index("@font-face")] + picture[picture.index(".terminal-matrix") :]
