@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import REDIS_PORT, Need
 from packaging.requirements import InvalidRequirement, Requirement
 
+from rabbitry.detect.deployment.process import Stage, stage_of
 from rabbitry.detect.parsing.source_files import SourceFiles, dotted, text_of
 
 # {Debian's package: its programs}
@@ -152,6 +153,11 @@ class Evidence:
         names = (str(self.source / ".env"), *read, *map(str, self.loaded), *pages)
         sent = (name for name in names if name in self._sent)
         return {name: self.files.text(PurePosixPath(name)).decode(errors="replace") for name in sent}
+
+    def migrations(self) -> str:
+        """The first folder of a release with migrations of Alembic; "" if it has none."""
+        folders = (os.path.dirname(name) for name in self._sent if name.endswith("/script.py.mako"))  # noqa: PTH120
+        return min((one for one in folders if stage_of(one) != Stage.DEVELOPMENT), default="")
 
     def _place(self, pattern: str) -> tuple[str, str]:
         """`file:line` and the text of the first line that matches and is no comment; ("", "") if none."""

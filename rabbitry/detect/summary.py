@@ -154,6 +154,8 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
         yield f"{what}; name in stack_app_module a module that does the same start-up"
     if project.database and asks_database:
         yield "your database's address in stack_app_database_url (docs/database.md)"
+    if project.evidence and not project.steps.release and (folder := project.evidence.migrations()):
+        yield f"the command that applies the migrations in {folder}, in stack_app_release_commands"
     compiled = project.evidence.compiled() if project.evidence else []
     unknown = [name for name in compiled if name.removesuffix("-binary") not in packages.SYSTEM]
     omitted = (one.text for kind, one in project.left_out if kind == left_out.Kind.PACKAGE)

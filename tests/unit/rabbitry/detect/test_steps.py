@@ -181,3 +181,12 @@ def test_a_command_of_the_project_before_its_worker_is_asked_about(tmp_path, scr
     own = f'[project]\nname = "jobs"\ndependencies = ["celery"]\nscripts = {{{script} = "jobs.cli:main"}}\n'
     given = {**JOBS, "pyproject.toml": own, "Dockerfile": f"{IMAGE}CMD jobs bootstrap && {WORKER}"}
     assert any("must run `jobs bootstrap`" in row for row in said(tmp_path, given, "edit")) == is_asked
+
+
+@pytest.mark.parametrize(
+    ("folder", "procfile", "is_asked"),
+    [("jobs", "", True), ("jobs", "release: python migrate.py", False), ("examples", "", False)],
+)
+def test_migrations_without_a_known_command_are_asked_about(tmp_path, folder, procfile, is_asked):
+    given = {**PROJECT, f"{folder}/migrations/script.py.mako": "", "Procfile": procfile}
+    assert any(f"migrations in {folder}/" in row for row in said(tmp_path, given, "edit")) == is_asked
