@@ -15,6 +15,8 @@ HOST = re.compile(
 )
 # No server runs tests, and each has Celery's variables from the stack.
 UNUSED = re.compile(r"(?:^|_)TEST(?:S|ING)?(?:_|$)|^CELERY_(?:RESULT_BACKEND|BROKER_URL)$", re.I)
+# The files that libraries load without being given a name: python-dotenv the first, and `flask` both.
+LOADED = (".env", ".flaskenv")
 LINE = re.compile(r"""(?m)^[ \t]*(?:export +)?(\w+)[ \t]*=[ \t]*["']?([^\r\n"'#]*)""")
 
 
@@ -24,10 +26,11 @@ def variables(content: bytes) -> dict[str, str]:
 
 
 def sent(entries: Iterable[Entry]) -> Iterator[tuple[str, dict[str, str]]]:
-    """(path, variables) for each `.env` among a release's `entries` that has Python beside or below it."""
+    """(path, variables) for each LOADED file among a release's `entries` with Python beside or below it."""
     files = {entry.name: entry for entry in entries if entry.kind == "file"}
-    for name in (name for name in files if name.rpartition("/")[2] == ".env"):
-        if any(other.endswith(".py") and other.startswith(name.removesuffix(".env")) for other in files):
+    for name in (name for name in files if name.rpartition("/")[2] in LOADED):
+        folder = name[: name.rfind("/") + 1]
+        if any(other.endswith(".py") and other.startswith(folder) for other in files):
             yield name, variables(files[name].content)
 
 

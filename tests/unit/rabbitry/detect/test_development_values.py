@@ -90,6 +90,13 @@ def test_a_mode_from_a_deployment_or_a_default_is_left_to_the_user(tmp_path, def
     assert "FLASK_CONFIG" in next(open_variables.warnings(settings, ()))
 
 
+@pytest.mark.parametrize(("file", "is_loaded"), [(".flaskenv", True), (".flaskenv.example", False)])
+def test_the_file_that_flask_loads_by_itself_counts_too(tmp_path, file, is_loaded):
+    laid(tmp_path, {**JOBS, file: "FLASK_DEBUG=true"})
+    assert ("FLASK_DEBUG=true" in warnings(tmp_path)) is is_loaded
+    assert not warnings(tmp_path, FLASK_DEBUG="0")
+
+
 def test_a_secret_that_keeps_its_default_is_asked_for(tmp_path):
     given = reading('os.getenv("JWT_SECRET", "change-me"), os.getenv("CACHE_KEY", "shop")')
     assert said(tmp_path, given, "edit") == ["x.yml: values for JWT_SECRET"]
