@@ -199,7 +199,10 @@ def judge_objects(answer: Mapping[str, Any], address: str, path: Path) -> tuple[
         faults.append(Fault(message, hint))
     notes = []
     if bindings := answer["for_administrator"].get("bindings"):
-        message = f"the stack's accounts may not bind its queues at {address}: {len(bindings)} may be missing"
+        message = (
+            f"the stack's accounts are not allowed to bind its queues at {address}, so up to "
+            f"{len(bindings)} bindings are missing"
+        )
         notes.append(Fault(message, hint))
     if answer["unseen"]:
         message = f"it is not known whether RabbitMQ at {address} keeps tasks that workers reject"
