@@ -15,8 +15,8 @@ from rabbitry.detect import celery_app, web, workers
 from rabbitry.detect.deployment import services
 from rabbitry.detect.deployment.process import Command, Place, Stage, stage_of
 from rabbitry.detect.deployment.shell import Shell
+from rabbitry.detect.layout import Layout, layout_of
 from rabbitry.detect.parsing.source_files import TOP, SourceFiles, text_of
-from rabbitry.detect.project import Layout, layout_of
 
 Kind = Literal["worker", "beat", "web", "other", "release", "server"]
 

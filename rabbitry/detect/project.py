@@ -32,9 +32,10 @@ from rabbitry.detect import (
 )
 from rabbitry.detect.celery_app import Module
 from rabbitry.detect.deployment import dockerfile, dotenv
-from rabbitry.detect.deployment.deployments import Deployments, Start
-from rabbitry.detect.deployment.process import Command, Process, Stage, Stated, stage_of
+from rabbitry.detect.deployment.deployments import Start
+from rabbitry.detect.deployment.process import Command, Stage, Stated
 from rabbitry.detect.installation import Installation
+from rabbitry.detect.layout import Layout, image_of, is_in_repository, layout_of, listing_of
 from rabbitry.detect.left_out import LeftOut, Taken
 from rabbitry.detect.needs import Evidence
 from rabbitry.detect.observed import Observation
@@ -93,22 +94,6 @@ class Project:
     evidence: Evidence | None = None
 
 
-@dataclass(frozen=True)
-class Layout:
-    """Where a project's Celery application, worker command and modules are. `home` is the folder with its
-    requirements; `guessed` are the Celery applications found in its Python source.
-    """
-
-    files: SourceFiles
-    deployments: Deployments
-    module: Module | None
-    worker: Start | None
-    home: PurePosixPath
-    source: PurePosixPath
-    paths: Sequence[PurePosixPath]
-    guessed: Sequence[Module]
-
-
 def read_project(root: Path, named: str = "", seen: Observation | None = None) -> Project:
     """Detect how to deploy the project in the folder `root`, by reading its files without running them.
 
@@ -117,16 +102,19 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     """
     files = SourceFiles.below(root)
     layout, taken = layout_of(files, celery_app.stated(files, named, TOP)), Taken()
-    home, image = layout.home, _image(layout)
+    home, image = layout.home, image_of(layout)
     installed = installation.of(files, home, image.build if image else ())
     installed.constraints = {
         os.path.relpath(file, layout.source): where for file, where in installed.constraints.items()
     }
-    project, listing = Project(root / layout.source, installed, files.unreadable), _listing(layout, installed)
+    project, listing = (
+        Project(root / layout.source, installed, files.unreadable),
+        listing_of(layout, installed),
+    )
     project.seen, works = seen, seen.python if seen else None
     # `up` finds a lock beside the source, and in a repository also above it.
     is_found = listing == packages.lock(files, home) and (
-        home == layout.source or _is_in_repository(root / home)
+        home == layout.source or is_in_repository(root / home)
     )
     project.requirements = root / listing if listing.suffix == ".txt" and not is_found else None
     own_python = installation.own_python(files, home)
@@ -161,51 +149,6 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     ]
     project.obstacle = packages.age_fault(files, listing)
     return project
-
-
-def layout_of(files: SourceFiles, assumed: Module | None = None) -> Layout:
-    """Where a project has its Celery application, its requirements and its modules.
-
-    The application is in the module `assumed` if the files show none.
-    """
-    deployments = Deployments.of(files)
-    guessed = [Module(app.module(files), app.file, files.path_of(app.file)) for app in celery_app.find(files)]
-    named = (
-        (celery_app.stated(files, workers.application(start.command), start.command.place.folder()), start)
-        for start in deployments.starts(workers.is_worker)
-    )
-    module, worker = next((pair for pair in named if pair[0]), (next(iter(guessed), assumed), None))
-    path = module.path if module else TOP
-    home = packages.home(files, path)
-    is_built = packages.is_built(files, home)
-    if module and not worker and packages.has_build_system(files, home) and not is_built:
-        module = celery_app.seen_from(files, module, home)
-        path = module.path
-    # Outside of a repository `up` finds no pyproject.toml above the source; it finds the modules in `src`.
-    is_bound = path == home / "src" or not packages.is_plain(files, home)
-    source = home if is_built or (is_bound and not _is_in_repository(files.root / home)) else path
-    beside = files.beside(module.file, path) if module else None
-    paths = [path, *([beside] if beside else [])]
-    return Layout(files, deployments, module, worker, home, source, paths, guessed)
-
-
-def _image(layout: Layout) -> Process | None:
-    """The process whose container image has the project's packages, preferably the worker; else None."""
-    if layout.worker and layout.worker.process.build:
-        return layout.worker.process
-
-    def rank(process: Process) -> tuple[Stage, bool]:
-        own = stage_of(process.image.file) if process.image else Stage.ANY
-        return process.stage if own == Stage.ANY else own, not any(map(web.is_server, process.commands))
-
-    with_python = (
-        process
-        for process in layout.deployments.processes
-        if process.image and "python" in process.image.text
-        # A folder with other requirements has another program.
-        if layout.home.is_relative_to(packages.home(layout.files, process.image.file.parent))
-    )
-    return min(with_python, key=rank, default=None)
 
 
 def _add_module(project: Project, layout: Layout, module: Module) -> None:
@@ -301,7 +244,7 @@ def _add_environment(
     of_shell = seen.of_shell() if seen else {}
     working = {name: one.text for name, one in of_shell.items()}
     _add_evidence(project, layout, loaded, {one.name: one.default for one in variables} | working)
-    listing = Stated(" ".join(sorted(site.packages)), _listing(layout, project.installation))
+    listing = Stated(" ".join(sorted(site.packages)), listing_of(layout, project.installation))
     project.database = database.kind(
         deployments, stated, variables, database.in_source(files, loaded), listing
     )
@@ -338,7 +281,7 @@ def _add_evidence(
     project: Project, layout: Layout, loaded: Sequence[PurePosixPath], defaults: Mapping[str, str]
 ) -> None:
     """Record in `project` what shows its needs, and choose the groups and extras that the import has used."""
-    files, installed, image = layout.files, project.installation, _image(layout)
+    files, installed, image = layout.files, project.installation, image_of(layout)
     copied = dockerfile.copied_programs(files, image.image.file) if image and image.image else {}
     uses = project.seen.uses if project.seen else Uses()
     found = Evidence(
@@ -365,7 +308,7 @@ def _replace_dotenv_databases(
         entries[name] = Entry(name, Stated("", had.file, had.line), values.Kind.OPEN, is_secret=True)
         if scheme:
             project.database = project.database or Stated(scheme, had.file)
-            listing = files.decoded(_listing(layout, project.installation))
+            listing = files.decoded(listing_of(layout, project.installation))
             driver = database.driver(scheme, site.packages, listing)
             entries[name] = Entry(
                 name, Stated(database.address(scheme, had.text, driver), had.file, had.line)
@@ -385,16 +328,3 @@ def _values_before(layout: Layout, starts: Sequence[Start], *, has_loaded_dotenv
     found = next(filter(None, (dotenv.read(files, folder / ".env") for folder in folders)), {}) | found
     has_file = any(value.is_private for value in found.values())
     return found if has_file else dotenv.examples(files, layout.source) | found
-
-
-def _listing(layout: Layout, installed: Installation) -> PurePosixPath:
-    """The file that lists the project's packages."""
-    if installed.requirements:
-        return PurePosixPath(installed.requirements.text)
-    files, home = layout.files, layout.home
-    return packages.file_to_configure(files, home) or packages.lock(files, home) or home / "pyproject.toml"
-
-
-def _is_in_repository(folder: Path) -> bool:
-    """Whether the folder is in a git repository, where `up` also searches the folders above the source."""
-    return any((path / ".git").exists() for path in (folder, *folder.parents))
