@@ -72,8 +72,6 @@ class InventoryModule(BaseInventoryPlugin):
         folder, layers = Path(path).absolute().parent, [default_variables(loader)]
         if projects.project_of(folder):
             layers.append(_of_project(folder, _variables(loader, folder / projects.SETTINGS)))
-            for owner in (*inventory.groups.values(), *inventory.hosts.values()):
-                owner.vars.update(with_absolute_paths(owner.vars, str(folder.parent)))
         for variable, value in {name: value for layer in layers for name, value in layer.items()}.items():
             if variable not in given:
                 inventory.set_variable(group, variable, value)

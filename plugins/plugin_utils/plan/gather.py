@@ -107,6 +107,8 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
 
     names = [name for name in given if name.startswith(variables.PREFIX)]
     values, unresolved = resolver.values(names, given)
+    if "rabbitry_settings" in given:
+        values = projects.with_absolute_paths(values, str(given["project_folder"]))
     values |= {"stack_state_dir": state} if state else {}
     entries, of_projects = gatherer.entries(shared, values, None)
     made, failures = gatherer.plan(values, entries)

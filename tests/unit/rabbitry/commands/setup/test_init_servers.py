@@ -280,17 +280,20 @@ def test_a_project_without_secrets_gets_no_file_for_them(here):
     assert not (prod.root / "group_vars").exists()
 
 
-def test_a_relative_path_of_an_environment_begins_at_the_project(here):
+@pytest.mark.parametrize(("file", "indent"), [("prod.yml", 4), ("group_vars/prod.yml", 0)])
+@pytest.mark.parametrize("path", ["deploy/prod.txt", "/srv/prod.txt"])
+def test_a_relative_path_of_an_environment_begins_at_the_project(here, file, indent, path):
     shop = here.project("shop")
     prod = servers(here, shop, "web1")
-    with prod.inventory.open("a") as inventory:
-        inventory.write("    stack_app_requirements: deploy/prod.txt\n")
-    words = ["-i", prod.inventory, "-i", prod.root / "rabbitry.yml", "--host", "web1"]
+    (prod.root / "group_vars").mkdir()
+    with (prod.root / file).open("a") as variables:
+        variables.write(f"{' ' * indent}stack_app_requirements: {path}\n")
+    words = ["-i", prod.inventory, "-i", prod.root / "rabbitry.yml", "web1", "-m", "debug"]
     done = subprocess.run(
-        [Path(sys.executable).with_name("ansible-inventory"), *words],
+        [Path(sys.executable).with_name("ansible"), *words, "-a", "var=rabbitry_plan.apps[0].requirements"],
         env={"ANSIBLE_COLLECTIONS_PATH": str(COLLECTIONS), "HOME": str(here.home), "LC_ALL": "C.UTF-8"},
         stdin=subprocess.DEVNULL,
         capture_output=True,
-        check=True,
+        check=False,
     )
-    assert f'"{shop}/deploy/prod.txt"' in done.stdout.decode()
+    assert f'"{shop / path}"' in done.stdout.decode(), done.stderr
