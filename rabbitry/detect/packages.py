@@ -8,6 +8,7 @@ from contextlib import suppress
 from pathlib import PurePosixPath
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.packages.libraries import COMPILER, SYSTEM
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import lines, normalised
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import pylock
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
@@ -39,26 +40,6 @@ PACKAGE = re.compile(r"(?P<name>[A-Za-z0-9][A-Za-z0-9._-]*)\s*(?:\[(?P<extras>[^
 # What the readers of `up` raise for a file whose tables have another shape. `new` goes on without that file.
 MALFORMED = (ProjectError, AttributeError, TypeError)
 
-COMPILER = ("build-essential", "python3-dev")
-# {Python package: Debian packages that it needs}. `name[extra]` matches only packages with that extra.
-SYSTEM: Mapping[str, Sequence[str]] = {
-    "cairocffi": ("libcairo2",),
-    "cairosvg": ("libcairo2",),
-    "mysqlclient": ("default-libmysqlclient-dev", "pkg-config", *COMPILER),
-    "pdf2image": ("poppler-utils",),
-    "psycopg": ("libpq5",),
-    "psycopg[c]": ("libpq5", "libpq-dev", *COMPILER),
-    "psycopg-c": ("libpq5", "libpq-dev", *COMPILER),
-    "psycopg2": ("libpq5", "libpq-dev", *COMPILER),
-    "pylibmc": ("libmemcached-dev", "zlib1g-dev", *COMPILER),
-    "pyodbc": ("unixodbc",),
-    "pytesseract": ("tesseract-ocr",),
-    "python-ldap": ("libldap-dev", "libsasl2-dev", *COMPILER),
-    "python-magic": ("libmagic1",),
-    "pyzbar": ("libzbar0",),
-    "uwsgi": COMPILER,
-    "weasyprint": ("libpango-1.0-0", "libpangoft2-1.0-0", "libharfbuzz-subset0"),
-}
 # {package: variants of it that include their libraries}.
 BINARY = {"psycopg": ("psycopg[binary]", "psycopg-binary")}
 # {package: the web server that it brings}.

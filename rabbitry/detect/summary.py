@@ -6,10 +6,11 @@ import os
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.packages.libraries import SYSTEM
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 
-from rabbitry.detect import database, left_out, packages, stack_values
+from rabbitry.detect import database, left_out, stack_values
 from rabbitry.detect.broker import REDIS
 from rabbitry.detect.decisions import LIKE, command_text
 from rabbitry.detect.deployment.process import Stated
@@ -157,7 +158,7 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
     if project.evidence and not project.steps.release and (folder := project.evidence.migrations()):
         yield f"the command that applies the migrations in {folder}, in stack_app_release_commands"
     compiled = project.evidence.compiled() if project.evidence else []
-    unknown = [name for name in compiled if name.removesuffix("-binary") not in packages.SYSTEM]
+    unknown = [name for name in compiled if name.removesuffix("-binary") not in SYSTEM]
     omitted = (one.text for kind, one in project.left_out if kind == left_out.Kind.PACKAGE)
     if unknown and (headers := sorted({name for name in omitted if name.endswith("-dev")})):
         what = f"a server compiles {some(unknown)}, as this machine did"

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 
 from . import versions
@@ -51,6 +51,26 @@ NAMES = {
 }
 # {(family, its release): {Debian's package: the name there}}. No application can use RHEL 9's own Python.
 IN_RELEASE = {("RedHat", "9"): {"python3-dev": "python3.12-devel"}}
+COMPILER = ("build-essential", "python3-dev")
+# {Python package: Debian packages that it needs}. `name[extra]` matches only packages with that extra.
+SYSTEM: Mapping[str, Sequence[str]] = {
+    "cairocffi": ("libcairo2",),
+    "cairosvg": ("libcairo2",),
+    "mysqlclient": ("default-libmysqlclient-dev", "pkg-config", *COMPILER),
+    "pdf2image": ("poppler-utils",),
+    "psycopg": ("libpq5",),
+    "psycopg[c]": ("libpq5", "libpq-dev", *COMPILER),
+    "psycopg-c": ("libpq5", "libpq-dev", *COMPILER),
+    "psycopg2": ("libpq5", "libpq-dev", *COMPILER),
+    "pylibmc": ("libmemcached-dev", "zlib1g-dev", *COMPILER),
+    "pyodbc": ("unixodbc",),
+    "pytesseract": ("tesseract-ocr",),
+    "python-ldap": ("libldap-dev", "libsasl2-dev", *COMPILER),
+    "python-magic": ("libmagic1",),
+    "pyzbar": ("libzbar0",),
+    "uwsgi": COMPILER,
+    "weasyprint": ("libpango-1.0-0", "libpangoft2-1.0-0", "libharfbuzz-subset0"),
+}
 # (pattern of an error message, Debian's packages); the first match counts.
 KNOWN = (
     (r"\bpg_config\b|libpq-fe\.h", "libpq-dev gcc python3-dev"),
@@ -74,7 +94,7 @@ KNOWN = (
     (r"[Cc]an't find Rust|cargo\b.*not (?:found|installed)", "cargo gcc"),
     (r"Git executable not found", "git"),
     (r"\bffi\.h\b", "libffi-dev gcc python3-dev"),
-    (r"\b(?:lber|ldap)\.h\b|`python-ldap=", "libldap-dev libsasl2-dev gcc python3-dev"),
+    (r"\b(?:lber|ldap)\.h\b", "libldap-dev libsasl2-dev gcc python3-dev"),
     (
         r"\bPython\.h\b|(?:gcc|cc|clang)\S*'?:? (?:failed: )?No such file or directory"
         r"|No such file or directory: '\S*(?:gcc|cc|g\+\+)'|need a C compiler"
@@ -120,12 +140,20 @@ def packages_for(said: str, root: Path = Path("/")) -> list[str]:
     family = next((family for family in MANAGERS if MANAGERS[family] == manager), "")
     for pattern, names in KNOWN if family else ():
         if re.search(pattern, said):
-            return [_name_on_host(name, root) for name in names.split() if system_packages([name], family)]
+            wanted = dict.fromkeys([*names.split(), *_headers(said)])
+            return [_name_on_host(name, root) for name in wanted if system_packages([name], family)]
     library = SHARED.search(said)
     # Only on Debian do the names of packages follow from those of libraries.
     if library is None or manager != "apt":
         return []
     return [_name_on_host(debian_name(library["name"], library["version"]), root)]
+
+
+def _headers(said: str) -> list[str]:
+    """The headers for the package that could not be built; a build names only what it lacks first."""
+    unbuilt = re.search(r"Failed to build `([\w.-]+?)(?:-binary)?==", said)
+    needed = SYSTEM.get(unbuilt[1], ()) if unbuilt else ()
+    return [name for name in needed if name.endswith("-dev") or name == "pkg-config"]
 
 
 def debian_name(library: str, version: str) -> str:

@@ -10,6 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packages import lib
 from rabbitry.detect.installation import PORTABLE
 from rabbitry.detect.packages import SYSTEM
 
+NO_GCC = "error: command 'gcc' failed: No such file or directory"
 SHARED = "ImportError: {}: cannot open shared object file: No such file or directory"
 
 
@@ -48,6 +49,13 @@ def debian(tmp_path: Path) -> Path:
         ("error: Git executable not found. Ensure that Git is installed and available.", ["git"]),
         ("fatal error: Python.h: No such file or directory", ["gcc", "python3-dev"]),
         ("ValueError: no", []),
+        (f"Failed to build `psycopg2-binary==2.9.3`\n{NO_GCC}", ["gcc", "python3-dev", "libpq-dev"]),
+        (
+            f"Failed to build `pylibmc==1.6`\n{NO_GCC}",
+            ["gcc", "python3-dev", "libmemcached-dev", "zlib1g-dev"],
+        ),
+        (f"Downloading psycopg2\nFailed to build `other==1`\n{NO_GCC}", ["gcc", "python3-dev"]),
+        ("Failed to build `psycopg2==2.8`\nerror: too few arguments to function", []),
     ],
 )
 def test_debian_has_a_package_for_it(said: str, packages: list[str], debian: Path) -> None:
