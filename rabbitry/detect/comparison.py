@@ -27,7 +27,7 @@ def needs_of(project: Project) -> list[Need]:
         return []
     known = {entry.name for entry in project.environment if entry.kind not in (Kind.LEFT_OUT, Kind.DOTENV)}
     spelt = (need for need in (*evidence.paths(), *evidence.addresses()) if need.get("variable") not in known)
-    return [*evidence.programs(), *evidence.packages(), *files_of(project), *spelt]
+    return [*evidence.programs(), *project.unlisted, *files_of(project), *spelt]
 
 
 def files_of(project: Project) -> list[Need]:

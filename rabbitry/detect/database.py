@@ -18,7 +18,11 @@ from rabbitry.detect.yaml_text import Template
 # {scheme of its address: what names it in an image, a URL or the name of Django's backend}.
 KINDS = {"postgresql": "postgres|postgis|pgvector|timescale|psql|pgsql", "mysql": "mysql|mariadb"}
 TITLES = {"postgresql": "PostgreSQL", "mysql": "MySQL"}
-DRIVERS = {"postgresql": "psycopg|asyncpg|pg8000", "mysql": "mysql|pymysql|aiomysql|asyncmy"}
+# {scheme: the packages of its drivers, the usual one first}
+DRIVERS = {
+    "postgresql": ("psycopg", "psycopg2", "psycopg2-binary", "asyncpg", "pg8000"),
+    "mysql": ("mysqlclient", "pymysql", "aiomysql", "asyncmy", "mysql-connector-python", "mariadb"),
+}
 PORTS = {"postgresql": 5432, "mysql": 3306}
 ADDRESS = "stack_app_database_url"
 
@@ -55,7 +59,7 @@ def kind(
         if own := [variable for variable in variables if _part(variable) or _is_whole(variable, "")]:
             yield from ((KINDS, process.image) for process in deployments.processes if process.image)
             if not any("sqlite" in variable.default for variable in own):
-                yield DRIVERS, packages
+                yield {scheme: "|".join(names) for scheme, names in DRIVERS.items()}, packages
 
     found = (
         Stated(scheme, said.file)
@@ -91,6 +95,15 @@ def driver(scheme: str, packages: Set[str], listing: str) -> str:
     if is_old:
         return "psycopg" if "psycopg" in packages and not has_old_driver else ""
     return "psycopg2" if has_old_driver and "psycopg" not in packages else ""
+
+
+def drivers(scheme: str, values: Iterable[str]) -> Sequence[str]:
+    """The packages of which one is needed for the database `scheme`, whose URL is among the `values`."""
+    named = re.findall(
+        r"(?:postgresql|mysql|mariadb)\+(\w+)", " ".join(one for one in values if ADDRESS in one)
+    )
+    own = [name for name in DRIVERS[scheme] if name.removesuffix("-binary") in named]
+    return own or DRIVERS[scheme]
 
 
 def value(variable: Variable, scheme: str, example: str, driver: str = "") -> str | None:

@@ -8,10 +8,11 @@ from pathlib import PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some, some_names
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import whole_project
 
 from rabbitry.detect import installation, packages, values
 from rabbitry.detect.deployment.deployments import Start
-from rabbitry.detect.deployment.process import Command, Process, Stage, Stated
+from rabbitry.detect.deployment.process import Command, Process, Stage, Stated, stage_of
 from rabbitry.detect.environment import Variable
 from rabbitry.detect.left_out import Kind, LeftOut
 from rabbitry.detect.parsing.source_files import SourceFiles
@@ -50,6 +51,10 @@ HARMLESS = {
 }
 IMAGE_TOOLS = ("curl", "wget")
 BACKEND = "CELERY_RESULT_BACKEND"
+# Python files for the tools around a project.
+NO_CODE = re.compile(
+    r"(^|/)((docs?|scripts?|tools?|benchmarks?)/|(setup|conftest|noxfile|fabfile|\w+_build)\.py)"
+)
 UNREAD_VARIABLES = re.compile(r"env_file: .*|environmentfile|extends")
 
 
@@ -166,3 +171,20 @@ def of_versions(
         yield "no packages but Celery's, since no file lists any"
     elif not installed.constraints and (names := packages.unpinned(files, listing)):
         yield f"versions that {listing} leaves open: {some(names)}"
+
+
+def of_source(files: SourceFiles, source: PurePosixPath) -> Iterator[str]:
+    """The project's code that lies outside of the folder `source`, and so is not deployed."""
+    outside = [
+        name for name in files.python() if not name.is_relative_to(source) and not NO_CODE.search(str(name))
+    ]
+    tops = {
+        next(path for path in (*name.parents[::-1], name) if not source.is_relative_to(path))
+        for name in outside
+        if stage_of(name) != Stage.DEVELOPMENT
+    }
+    if tops:
+        what = (
+            f"the code in {some(sorted(map(str, tops)))} is not deployed, since it lies outside of the source"
+        )
+        yield f"{what} `{source}`; if a server needs it, {whole_project(str(source))}"

@@ -33,11 +33,13 @@ class Installation:
     extras: dict[str, PurePosixPath] = field(default_factory=dict)
     constraints: dict[str, str] = field(default_factory=dict)
     system: dict[str, str] = field(default_factory=dict)
+    working: frozenset[str] = frozenset()
+    """The packages of the working environment, if they stand for a lock that cannot be read."""
 
     def required_names(self, files: SourceFiles, home: PurePosixPath) -> set[str]:
         """The names of all Python packages that get installed for the project in the folder `home`."""
         file = PurePosixPath(self.requirements.text) if self.requirements else None
-        return packages.required_names(files, home, file, self.groups, self.extras)
+        return packages.required_names(files, home, file, self.groups, self.extras) or {*self.working}
 
     def add(self, files: SourceFiles, home: PurePosixPath, package: str) -> None:
         """Select the dependency group or extra with `package`, if the project in folder `home` lacks it."""

@@ -80,7 +80,9 @@ def listing_of(layout: Layout, installed: Installation) -> PurePosixPath:
     if installed.requirements:
         return PurePosixPath(installed.requirements.text)
     files, home = layout.files, layout.home
-    return packages.file_to_configure(files, home) or packages.lock(files, home) or home / "pyproject.toml"
+    found = packages.file_to_configure(files, home) or packages.lock(files, home)
+    is_declared = files.has(home / "pyproject.toml") and packages.required_names(files, home)
+    return found or (None if is_declared else packages.foreign_lock(files, home)) or home / "pyproject.toml"
 
 
 def is_in_repository(folder: Path) -> bool:

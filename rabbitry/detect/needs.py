@@ -6,7 +6,7 @@ import ast
 import filecmp
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property
@@ -15,12 +15,15 @@ from pathlib import Path, PurePosixPath
 from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
-from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import folder, git_origin
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import (
+    dotenv_databases,
+    folder,
+    git_origin,
+)
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import REDIS_PORT, Need
-from packaging.requirements import InvalidRequirement, Requirement
 
+from rabbitry.detect.deployment import dotenv
 from rabbitry.detect.deployment.process import Stage, stage_of
 from rabbitry.detect.parsing.source_files import SourceFiles, dotted, text_of
 
@@ -66,16 +69,15 @@ MOST_FILES = 2000
 class Evidence:
     """A project's `files`, the folder `source` that is deployed, and the Python files `loaded` at its start.
 
-    `uses` are those of its import, and are empty where only its files could be read. `required` are the
-    packages that it lists, `of_image` the programs that its image gets, each with its place, and `defaults`
-    the values that the variables of its code have in the user's shell, or else by default.
+    `uses` are those of its import, and are empty where only its files could be read. `of_image` are the
+    programs that its image gets, each with its place, and `defaults` the values that the variables of its
+    code have in the user's shell, or else by default.
     """
 
     files: SourceFiles
     source: PurePosixPath
     loaded: Sequence[PurePosixPath]
     uses: Uses
-    required: Set[str]
     of_image: Mapping[str, str]
     defaults: Mapping[str, str]
 
@@ -111,30 +113,6 @@ class Evidence:
                     yield word, f"{file}:{value.lineno}", False
 
     @cached_property
-    def _brought(self) -> set[str]:
-        """The packages that a release gets."""
-        requires = {normalised(name): texts for name, texts in self.uses.packages.items()}
-        return _with_requirements({*self.required, "redis"}, requires)
-
-    def compiled(self) -> list[str]:
-        """The packages of a release that had no wheel for the working environment."""
-        return sorted(self._brought.intersection(map(normalised, self.uses.compiled)))
-
-    def packages(self) -> Iterator[Need]:
-        """The installed packages that the code always imports, and that the `required` ones do not bring."""
-        brought, seen = self._brought, set[str]()
-        # Without Celery the list was not understood.
-        for file in self.loaded if "celery" in brought else ():
-            for node in self.files.tree(file).body:
-                names = [alias.name for alias in node.names] if isinstance(node, ast.Import) else []
-                names += [node.module or ""] if isinstance(node, ast.ImportFrom) and not node.level else []
-                for name in names:
-                    having = {*map(normalised, self.uses.provided.get(name.partition(".")[0], ()))}
-                    if having and having.isdisjoint(brought | seen):
-                        seen |= having
-                        yield {"kind": "package", "name": min(having), "at": f"{file}:{node.lineno}"}
-
-    @cached_property
     def _top(self) -> Path:
         return self.files.root.resolve()
 
@@ -149,8 +127,9 @@ class Evidence:
     def _texts(self) -> dict[str, str]:
         """The code and the templates that a server gets, and the other files of it that the import read."""
         read = (os.path.relpath(path, self._top) for path in self.uses.read)
+        loaded = (str(self.source / name) for name in dotenv_databases.LOADED)
         pages = sorted(str(name) for name in self.files.names if name.suffix in (".html", ".jinja", ".j2"))
-        names = (str(self.source / ".env"), *read, *map(str, self.loaded), *pages)
+        names = (*loaded, *read, *map(str, self.loaded), *pages)
         sent = (name for name in names if name in self._sent)
         return {name: self.files.text(PurePosixPath(name)).decode(errors="replace") for name in sent}
 
@@ -244,16 +223,13 @@ class Evidence:
         return [path for path in self.uses.written if not self._top.is_relative_to(path)]
 
     def paths(self) -> Iterator[Need]:
-        """The paths in the user's home or in the project that a sent file spells out, and others that the
-        import has read by such a name.
-        """
+        """The paths in a sent file that are a database's, are in the user's home, or were read."""
         homes = [str(path) for path in (self._top, Path.home()) if len(path.parts) > 1]
         pattern = rf"(?<![\w.-])(?:{'|'.join(map(re.escape, homes))})/[\w./+@-]*"
         spelt = (path for text in self._texts.values() for path in re.findall(pattern, text))
         read = (path for path in self.uses.read if not path.startswith(("/dev/", "/proc/", "/sys/", "/tmp/")))
-        for path in dict.fromkeys((*spelt, *read)):
-            if os.path.lexists(path):
-                yield from self._spelt("path", path, rf"(?<![\w.-]){re.escape(path)}", path)
+        for path in dict.fromkeys((*filter(os.path.lexists, (*spelt, *read)), *self.uses.databases)):
+            yield from self._spelt("path", path, rf"(?<![\w.-]){re.escape(path)}", path)
 
     def addresses(self) -> Iterator[Need]:
         """The servers on this machine that the application uses, except where the stack replaces them."""
@@ -270,7 +246,9 @@ class Evidence:
         """The need for what a sent file spells like `pattern`, with the variable that can replace it."""
         at, line = self._place(pattern)
         names = [one for one, text in self.defaults.items() if part in text and one in line]
-        names += re.findall(r"^(?:export +)?(\w+) *=", line) if ".env" in at else []
+        names += (
+            re.findall(r"^(?:export +)?(\w+) *=", line) if dotenv.NAME.search(at.partition(":")[0]) else []
+        )
         need: Need = {"kind": kind, "name": name, "at": at}
         yield from [{**need, "variable": names[0]} if names else need] if at else []
 
@@ -292,21 +270,3 @@ def _first_word(node: ast.expr, values: Mapping[str, ast.expr], depth: int = 4) 
         case ast.Name(name) if name in values and depth:
             return _first_word(values[name], values, depth - 1)
     return "".join(text_of(node).split()[:1])
-
-
-def _with_requirements(names: Iterable[str], requires: Mapping[str, Sequence[str]]) -> set[str]:
-    """These packages, as `name` or `name[extra]`, and all that they require."""
-    pending, found = [*names], set[str]()
-    while pending:
-        if (text := pending.pop()) in found:
-            continue
-        found.add(text)
-        name, _, extra = text.removesuffix("]").partition("[")
-        for line in requires.get(name, ()):
-            with suppress(InvalidRequirement):
-                wanted = Requirement(line)
-                extras = {*map(normalised, re.findall(r'extra == "(.+?)"', str(wanted.marker)))}
-                if not extras or normalised(extra) in extras:
-                    other = normalised(wanted.name)
-                    pending += [other, *(f"{other}[{one}]" for one in wanted.extras)]
-    return found

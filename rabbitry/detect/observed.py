@@ -51,9 +51,9 @@ class Observation:
         )
 
     def in_dotenv(self, files: SourceFiles) -> dict[str, Stated]:
-        """{variable: value} from the project's `.env` files that the import has opened."""
+        """{variable: value} from the project's files such as `.env` that the import has opened."""
         top = files.root.resolve()
-        paths = (path for path in map(PurePosixPath, self.uses.read) if path.name == ".env")
+        paths = (path for path in map(PurePosixPath, self.uses.read) if dotenv.NAME.search(path.name))
         read = (dotenv.read(files, path.relative_to(top)) for path in paths if path.is_relative_to(top))
         return {name: stated for found in read for name, stated in found.items() if stated.text}
 

@@ -19,14 +19,14 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.groups impor
     declared_requirements,
     lines_of,
 )
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.project import LOCKS
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.project import FOREIGN, LOCKS, Project
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.requirement_files import (
     INCLUDES,
     option_of,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions
 
-from rabbitry.detect.deployment.process import inside
+from rabbitry.detect.deployment.process import Stage, inside, stage_of
 from rabbitry.detect.parsing.source_files import SourceFiles, items, table
 from rabbitry.errors import Fault
 
@@ -52,7 +52,9 @@ def home(files: SourceFiles, path: PurePosixPath) -> PurePosixPath:
         (
             folder
             for folder in (path, *path.parents)
-            if _lists_packages(files, folder) or file_to_configure(files, folder)
+            if _lists_packages(files, folder)
+            or file_to_configure(files, folder)
+            or foreign_lock(files, folder)
         ),
         path,
     )
@@ -106,6 +108,14 @@ def extras(files: SourceFiles, folder: PurePosixPath) -> dict[str, set[str]]:
     return _parts(files, folder, EXTRAS)
 
 
+def for_development(files: SourceFiles, folder: PurePosixPath) -> set[str]:
+    """The packages in a folder's groups, extras and requirements files that are named for development."""
+    lists = (name for name in files.names if name.suffix == ".txt" and "requirement" in str(name))
+    parts = {str(name): {*_names(_lines(files, name, set()))} for name in lists if folder in name.parents}
+    pairs = (*parts.items(), *groups(files, folder).items(), *extras(files, folder).items())
+    return {name for part, names in pairs if stage_of(part) == Stage.DEVELOPMENT for name in names}
+
+
 def _parts(files: SourceFiles, folder: PurePosixPath, kind: str) -> dict[str, set[str]]:
     with suppress(*MALFORMED):
         parts = declared_requirements(_pyproject(files, folder))
@@ -116,6 +126,20 @@ def _parts(files: SourceFiles, folder: PurePosixPath, kind: str) -> dict[str, se
 def lock(files: SourceFiles, folder: PurePosixPath) -> PurePosixPath | None:
     """The lock file or requirements.txt in a folder that `up` finds itself."""
     return next((folder / name for name in LOCKS if folder / name in files.names), None)
+
+
+def foreign_lock(files: SourceFiles, folder: PurePosixPath) -> PurePosixPath | None:
+    """The lock file in a folder that `up` cannot read, such as Pipfile.lock."""
+    return next((folder / name for name in FOREIGN if folder / name in files.names), None)
+
+
+def lock_fault(files: SourceFiles, folder: PurePosixPath) -> Fault | None:
+    """Why `up` will refuse the lock files in a folder; None if it will not."""
+    try:
+        _ = Project(frozenset(name.name for name in files.names if name.parent == folder), {}).lock
+    except ProjectError as error:
+        return Fault(f"`up` will refuse the project, since {error}", error.hint)
+    return None
 
 
 def file_to_configure(files: SourceFiles, folder: PurePosixPath) -> PurePosixPath | None:

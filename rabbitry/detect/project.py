@@ -9,10 +9,12 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import Need
 
 from rabbitry.detect import (
     broker,
@@ -41,6 +43,7 @@ from rabbitry.detect.needs import Evidence
 from rabbitry.detect.observed import Observation
 from rabbitry.detect.parsing.source_files import TOP, SourceFiles
 from rabbitry.detect.steps import Steps
+from rabbitry.detect.used_packages import Release
 from rabbitry.detect.values import Entry, Witnesses
 from rabbitry.detect.web import Site, Web
 from rabbitry.detect.workers import Worker
@@ -92,6 +95,10 @@ class Project:
     seen: Observation | None = None
     web_modules: Sequence[str] = ()
     evidence: Evidence | None = None
+    unlisted: Sequence[Need] = ()
+    """The packages that it uses, and that no release gets."""
+    compiled: Sequence[str] = ()
+    """The packages of a release that the working environment had to compile."""
 
 
 def read_project(root: Path, named: str = "", seen: Observation | None = None) -> Project:
@@ -104,6 +111,8 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     layout, taken = layout_of(files, celery_app.stated(files, named, TOP)), Taken()
     home, image = layout.home, image_of(layout)
     installed = installation.of(files, home, image.build if image else ())
+    if seen and packages.foreign_lock(files, home):
+        installed.working = frozenset(map(normalised, seen.uses.packages))
     installed.constraints = {
         os.path.relpath(file, layout.source): where for file, where in installed.constraints.items()
     }
@@ -125,8 +134,8 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
     required = installed.required_names(files, home)
-    compiled = project.evidence.compiled() if project.evidence else []
-    installed.system |= dict.fromkeys(packages.system(required, compiled), str(listing))
+    project.compiled = _release(project, layout).compiled()
+    installed.system |= dict.fromkeys(packages.system(required, project.compiled), str(listing))
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
         installed.system["gettext"] = step.where
     names = {*required, *installed.system, *installed.groups, *installed.extras, listing.name.lower()}
@@ -146,8 +155,11 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
         *differences.of_start(files, layout.worker, image, project.left_out),
         *differences.of_python(image, own_python, chosen, works),
         *differences.of_versions(files, listing, installed),
+        *differences.of_source(files, layout.source),
     ]
-    project.obstacle = packages.age_fault(files, listing)
+    project.obstacle = packages.age_fault(files, listing) or (
+        None if project.requirements else packages.lock_fault(files, home)
+    )
     return project
 
 
@@ -250,16 +262,21 @@ def _add_environment(
     )
     hosts = frozenset(process.name.text for process in deployments.processes if process.image) - {""}
     scheme = project.database.text if project.database else ""
-    driver = database.driver(scheme, site.packages, files.decoded(listing.file))
+    driver = _driver(project, layout, scheme)
     in_dotenv = environment.in_dotenv(files, loaded) | (seen.in_dotenv(files) if seen else {})
     own = {name: stated.text for name, stated in in_dotenv.items()}
     before = of_shell | _values_before(layout, starts, has_loaded_dotenv=bool(own))
     quoted = environment.quoted(files, before.keys() - {variable.name for variable in variables})
     witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted, working)
     project.environment = [*values.entries(variables, witnesses)]
-    _replace_dotenv_databases(project, layout, site, in_dotenv)
+    _replace_dotenv_databases(project, layout, in_dotenv)
+    if project.database:
+        drivers = database.drivers(project.database.text, (one.value.text for one in project.environment))
+        lacking = _release(project, layout).add_one_of(drivers, str(project.database.file))
+        project.unlisted = [*(need for need in project.unlisted if need["name"] not in drivers), *lacking]
+    opened = {stated.file for stated in in_dotenv.values()}
     project.environment = values.with_sent_values(
-        project.environment, files, layout.source, django=site.django
+        project.environment, files, layout.source, opened, django=site.django
     )
     services = {process.name.text for process in deployments.processes}
     project.differences += differences.of_variables(variables, project.environment, witnesses, services)
@@ -277,24 +294,32 @@ def _add_environment(
         project.others["stack_broker"] = Stated("redis", with_redis[0])
 
 
+def _release(project: Project, layout: Layout) -> Release:
+    return Release(
+        layout.files, layout.home, project.installation, project.seen.uses if project.seen else Uses()
+    )
+
+
 def _add_evidence(
     project: Project, layout: Layout, loaded: Sequence[PurePosixPath], defaults: Mapping[str, str]
 ) -> None:
     """Record in `project` what shows its needs, and choose the groups and extras that the import has used."""
-    files, installed, image = layout.files, project.installation, image_of(layout)
+    files, release, image = layout.files, _release(project, layout), image_of(layout)
     copied = dockerfile.copied_programs(files, image.image.file) if image and image.image else {}
-    uses = project.seen.uses if project.seen else Uses()
-    found = Evidence(
-        files, layout.source, loaded, uses, installed.required_names(files, layout.home), copied, defaults
-    )
-    for need in found.packages():
-        installed.add(files, layout.home, need["name"])
-    project.evidence = replace(found, required=installed.required_names(files, layout.home))
+    project.unlisted = release.add_used(loaded)
+    project.evidence = Evidence(files, layout.source, loaded, release.uses, copied, defaults)
 
 
-def _replace_dotenv_databases(
-    project: Project, layout: Layout, site: Site, in_dotenv: Mapping[str, Stated]
-) -> None:
+def _driver(project: Project, layout: Layout, scheme: str) -> str:
+    """The driver to name in the URL of a database, for which a group or an extra may be chosen."""
+    release = _release(project, layout)
+    if scheme:
+        release.add_one_of(database.DRIVERS[scheme], "")
+    listing = layout.files.decoded(listing_of(layout, project.installation))
+    return database.driver(scheme, release.brought(), listing)
+
+
+def _replace_dotenv_databases(project: Project, layout: Layout, in_dotenv: Mapping[str, Stated]) -> None:
     """Give each variable by which `.env` names a database the server's address, or ask for a value.
 
     That file is sent with the code, which may read the variable in a way that no file shows.
@@ -308,11 +333,8 @@ def _replace_dotenv_databases(
         entries[name] = Entry(name, Stated("", had.file, had.line), values.Kind.OPEN, is_secret=True)
         if scheme:
             project.database = project.database or Stated(scheme, had.file)
-            listing = files.decoded(listing_of(layout, project.installation))
-            driver = database.driver(scheme, site.packages, listing)
-            entries[name] = Entry(
-                name, Stated(database.address(scheme, had.text, driver), had.file, had.line)
-            )
+            address = database.address(scheme, had.text, _driver(project, layout, scheme))
+            entries[name] = Entry(name, Stated(address, had.file, had.line))
     project.environment = [entries[name] for name in sorted(entries)]
 
 

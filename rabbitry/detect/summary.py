@@ -31,7 +31,7 @@ ASKED = {
     Kind.NEEDED: "values for {}",
     Kind.OPEN: "values for {}; a server does not get those that you had",
     Kind.DEVELOPMENT: "the server's values for {}; those in your files are for development",
-    Kind.SENT: "the server's values for {}; those in your .env are for development, or known to others",
+    Kind.SENT: "the server's values for {}; those in {files} are for development, or known to others",
     Kind.DOMAIN: "your domain, if it has one, in {}",
 }
 
@@ -157,13 +157,15 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
         yield "your database's address in stack_app_database_url (docs/database.md)"
     if project.evidence and not project.steps.release and (folder := project.evidence.migrations()):
         yield f"the command that applies the migrations in {folder}, in stack_app_release_commands"
-    compiled = project.evidence.compiled() if project.evidence else []
-    unknown = [name for name in compiled if name.removesuffix("-binary") not in SYSTEM]
+    unknown = [name for name in project.compiled if name.removesuffix("-binary") not in SYSTEM]
     omitted = (one.text for kind, one in project.left_out if kind == left_out.Kind.PACKAGE)
     if unknown and (headers := sorted({name for name in omitted if name.endswith("-dev")})):
         what = f"a server compiles {some(unknown)}, as this machine did"
         yield f"{what}; add the headers for that to stack_app_packages. Your image has {', '.join(headers)}"
-    yield from (what.format(names) for kind, what in ASKED.items() if (names := _named(project, kind)))
+    sent = some(sorted({str(entry.value.file) for entry in project.environment if entry.kind == Kind.SENT}))
+    yield from (
+        what.format(names, files=sent) for kind, what in ASKED.items() if (names := _named(project, kind))
+    )
     for variable, condition, commands in (
         ("stack_programs", "a service must run", project.steps.programs),
         ("stack_app_build_commands", "each release must run", project.steps.build),

@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import enum
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret, may_be_secret
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import development_values
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import (
+    development_values,
+    dotenv_databases,
+)
 
 from rabbitry.detect import database, stack_values
 from rabbitry.detect.deployment import dotenv
@@ -157,17 +160,23 @@ def _has_public_secret(variable: Variable, witnesses: Witnesses) -> bool:
 
 
 def with_sent_values(
-    found: Sequence[Entry], files: SourceFiles, source: PurePosixPath, *, django: bool
+    found: Sequence[Entry],
+    files: SourceFiles,
+    source: PurePosixPath,
+    opened: Set[PurePosixPath],
+    *,
+    django: bool,
 ) -> list[Entry]:
     """The entries `found`, and one for each known secret or mode for development in a `.env` of the folder
-    `source`. Such a file is sent with the code, which may load it in a way that no file shows.
+    `source`. Such a file is sent with the code, which may load it in a way that no file shows. The same goes
+    for the files of variables that the import has `opened`.
     """
     by_name = {entry.name: entry for entry in found}
     unasked = (Kind.DOTENV, Kind.PERHAPS, Kind.LEFT_OUT)
     settled = {entry.name for entry in found if entry.kind not in unasked} | stack_values.GIVEN
     settled |= stack_values.GIVEN_TO_DJANGO if django else set()
     folders = {folder for name in files.python() for folder in name.parents if folder.is_relative_to(source)}
-    for path in sorted(folder / ".env" for folder in folders):
+    for path in sorted({folder / name for folder in folders for name in dotenv_databases.LOADED} | opened):
         had = dotenv.read(files, path) if path in files.names else {}
         texts = {name: one.text for name, one in had.items() if name not in settled}
         for name, known_from in development_values.of_dotenv(files.root / path, texts).items():

@@ -41,11 +41,7 @@ def fault(need: Need, source: str) -> Fault:
             "put these commands into `stack_app_build_commands` (docs/reference/releases.md)",
         )
     if kind == "file" and not PurePosixPath(name).is_relative_to(source):
-        return Fault(
-            f"{uses} `{name}`, which lies outside of the source `{source}`",
-            f'write `stack_app_source: "{{{{ project_folder }}}}"`, `stack_app_install: copy`, '
-            f"and `PYTHONPATH: {source}` in `stack_app_environment`",
-        )
+        return Fault(f"{uses} `{name}`, which lies outside of the source `{source}`", whole_project(source))
     if kind == "file":
         pattern = os.path.relpath(need.get("ignored") or name, source or ".")
         return Fault(
@@ -62,6 +58,14 @@ def fault(need: Need, source: str) -> Fault:
         return Fault(what, f"give {variable} the server's value in `stack_app_environment`")
     return Fault(
         what, "make the code read it from an environment variable, and set that in `stack_app_environment`"
+    )
+
+
+def whole_project(source: str) -> str:
+    """Say how to deploy a whole project, instead of only its folder `source`."""
+    return (
+        'write `stack_app_source: "{{ project_folder }}"`, `stack_app_install: copy`, '
+        f"and `PYTHONPATH: {source}` in `stack_app_environment`"
     )
 
 
@@ -111,7 +115,9 @@ def _is_met(
         return True
     if kind == "package":
         listed = requirements.lines(f"{source.packages.lock}\n{source.packages.wanted}")
-        return bool(app["venv"] or source.package) or name in {line.name for line in listed}
+        return bool(app["venv"] or source.package) or any(
+            line.name in (name, f"{name}-binary") for line in listed
+        )
     is_built = any(not OF_DJANGO.search(str(command)) for command in app["build_commands"] or ())
     if kind == "build":
         return is_built or any(pattern.startswith("!") for pattern in app["exclude"] or ())
@@ -120,6 +126,9 @@ def _is_met(
         return (is_built and not path.startswith("..")) or any(one.name == path for one in source.entries)
     port = name.rpartition(":")[2]
     is_there = name not in lacks if kind == "path" else port.isdecimal() and int(port) in ports
+    # The application can make a file in a directory of its own.
+    made = (one if isinstance(one, str) else one["path"] for one in app["directories"] or ())
+    is_there |= kind == "path" and any(PurePosixPath(name).is_relative_to(one) for one in made)
     if port == REDIS_PORT:
         return is_there or any(
             "redis" in f"{key}{one}".lower() for key, one in (app["environment"] or {}).items()

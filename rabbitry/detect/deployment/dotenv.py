@@ -14,6 +14,8 @@ from rabbitry.detect.parsing.source_files import SourceFiles
 
 EXAMPLE = re.compile(r"(?<![a-z])(example|sample|template|tmpl|tpl|dist|defaults?)(?![a-z])", re.I)
 ENVIRONMENT = re.compile(r"(?<![a-z])(dot)?envs?(?![a-z])", re.I)
+# The path of a file of variables, such as `.env`, `.flaskenv`, `.env.local` or `prod.env`.
+NAME = re.compile(r"\.(flask)?env$|(^|/)\.env[.-][^/]+$")
 CODE = {".py", ".js", ".ts", ".json", ".md", ".yml", ".yaml", ".html"}
 
 

@@ -57,6 +57,7 @@ class Scratch:
 
     def __init__(self, top: str) -> None:
         self.top, self.written = os.path.realpath(top), set[str]()
+        self.databases: list[str] = []
         self._is_busy = False
 
     def is_own(self, path: Any) -> bool:
@@ -137,6 +138,7 @@ class Scratch:
             def to_copy(database: Any, *given: Any, **options: Any) -> Any:
                 name = os.fsdecode(database).removeprefix("file:").partition("?")[0]
                 is_file = name not in ("", ":memory:") and "mode=memory" not in os.fsdecode(database)
+                self.databases += [name] if name.startswith("/") else []
                 return connect(self.place(name, writes=True) if is_file else database, *given, **options)
 
             sqlite3.connect = sqlite3.dbapi2.connect = to_copy

@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import json
 import os
+import pkgutil
 import re
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from importlib import import_module, metadata
+from importlib.util import find_spec
 from pathlib import Path, PurePath
 from typing import Any
 
@@ -43,7 +45,9 @@ class Uses:
     packages: dict[str, list[str]] = field(default_factory=dict)
     """{installed package: its requirements}"""
     provided: dict[str, list[str]] = field(default_factory=dict)
-    """{imported top-level module: the packages that have it}"""
+    """{top-level module that is not the project's: the installed packages that have it}"""
+    named_code: list[str] = field(default_factory=list)
+    """The modules and classes of installed packages that settings name, as in Django's MIDDLEWARE."""
     compiled: list[str] = field(default_factory=list)
     """The installed packages that this machine has compiled, for lack of a wheel; known only on Linux."""
     commands: list[str] = field(default_factory=list)
@@ -54,6 +58,8 @@ class Uses:
     """{path that was read: place}"""
     named: dict[str, str] = field(default_factory=dict)
     """{path that exists: the setting that names it}"""
+    databases: list[str] = field(default_factory=list)
+    """The files of SQLite that were opened, or that a setting names, by an absolute path."""
     written: list[str] = field(default_factory=list)
     """The paths that were written, or that settings name for writing."""
     programs: dict[str, str] = field(default_factory=dict)
@@ -91,14 +97,30 @@ class Watch:
         sys.addaudithook(self._hear)
         watch, plain = self, type(os.environ)
 
+        def note(name: str) -> None:
+            if name not in watch.uses.variables and (place := watch.place()):
+                watch.uses.variables[str(name)] = place
+
+        class Name(str):
+            # Libraries such as Dynaconf take all variables that have their prefix.
+            def startswith(self, prefix: Any, *limits: Any) -> bool:
+                if (is_match := super().startswith(prefix, *limits)) and not "".startswith(prefix):
+                    note(self)
+                return is_match
+
+            def __reduce_ex__(self, protocol: Any) -> Any:
+                return str, (str(self),)
+
         # No audit event tells of a read of the environment.
         class Watched(plain):  # type: ignore[misc,valid-type]
+            def __iter__(self) -> Iterator[str]:
+                return map(Name, super().__iter__())
+
             def __getitem__(self, name: str) -> str:
                 value: str = super().__getitem__(name)
                 # A copy of all variables is no use of one.
-                is_copy = sys._getframe(1).f_code.co_name in ("__iter__", "copy", "update")
-                if not is_copy and name not in watch.uses.variables and (place := watch.place()):
-                    watch.uses.variables[name] = place
+                if sys._getframe(1).f_code.co_name not in ("__iter__", "copy", "update"):
+                    note(name)
                 return value
 
         os.environ.__class__ = Watched
@@ -122,8 +144,6 @@ class Watch:
         uses, modules = self.uses, sys.modules.copy()
         files = (self.own(attributes(module).get("__file__")) for module in modules.values())
         uses.modules = [file for file in dict.fromkeys(files) if file.endswith(".py")]
-        # The project itself may be installed too.
-        foreign = {name for name, one in modules.items() if not self.own(attributes(one).get("__file__"))}
         for package in metadata.distributions():
             # One with damaged metadata must not hide the others.
             with suppress(Exception):
@@ -134,8 +154,17 @@ class Watch:
                 # An index takes no wheel with this tag.
                 if re.search(r"(?m)^Tag: \S+-linux_", package.read_text("WHEEL") or ""):
                     uses.compiled.append(name)
-                for top in tops & foreign:
+                for top in filter(_is_installed, tops):
                     uses.provided.setdefault(top, []).append(name)
+
+    def _is_code(self, text: str, setting: str) -> bool:
+        """Whether the value of a setting names a module of an installed package, or something in one."""
+        top, _, inner = text.partition(".")
+        if top not in self.uses.provided or not inner:
+            return top in self.uses.provided and setting.endswith("APPS")
+        folders = getattr(find_spec(top), "submodule_search_locations", None) or []
+        below = {*attributes(sys.modules.get(top)), *(one.name for one in pkgutil.iter_modules(folders))}
+        return inner.partition(".")[0] in below
 
     def add_settings(self, app: Any) -> None:
         """Record the paths and the addresses of this machine that the application's settings have."""
@@ -146,14 +175,20 @@ class Watch:
             uses.django_settings = str(django.settings.SETTINGS_MODULE or "")
             folders = [*django_folders(django.settings), django.settings.STATIC_ROOT]
             uses.written += filter(None, map(real_path, folders))
-            tables.append(("", {"DATABASES": django.settings.DATABASES}))
+            tables.append(("", {"DATABASES": django.settings.DATABASES, "CACHES": django.settings.CACHES}))
+            own = [one for one in django.settings.DATABASES.values() if "sqlite" in str(one.get("ENGINE"))]
+            uses.databases += [str(one["NAME"]) for one in own if str(one.get("NAME")).startswith("/")]
         for prefix, table in tables:
             for name, value in table.items():
                 is_used = not str(name).startswith("__") and (prefix != "$" or name in uses.variables)
                 for text in _texts(value) if is_used else ():
                     setting = f"{prefix.lstrip('$')}{name}"
                     path = re.sub(r"^[\w+]*(sqlite[\w+]*:///|file://)", "", text)
-                    if path.startswith("/") and os.path.lexists(path):
+                    if path.startswith("/") and "sqlite" in text[: -len(path)]:
+                        uses.databases.append(path.partition("?")[0])
+                    elif prefix != "$" and self._is_code(text, setting):
+                        uses.named_code.append(text)
+                    elif path.startswith("/") and os.path.lexists(path):
                         uses.named.setdefault(os.path.normpath(path), setting)
                     elif (url := LOCAL_URL.match(text)) and not NOT_CONNECTED.search(setting):
                         uses.named_ports.setdefault(url[1], setting)
@@ -163,7 +198,15 @@ class Watch:
                 ports.setdefault(str(address.place[1]), address.name)
 
 
-def _texts(value: object, depth: int = 3) -> Iterator[str]:
+def _is_installed(top: str) -> bool:
+    """Whether this name imports an installed package's module, and not the project's or Python's."""
+    with suppress(ImportError, ValueError):
+        spec = find_spec(top)
+        return bool(spec and "-packages/" in str(spec.origin or spec.submodule_search_locations))
+    return False
+
+
+def _texts(value: object, depth: int = 4) -> Iterator[str]:
     """The texts and paths in a value. `isinstance` would evaluate lazy objects."""
     kind: type = type(value)
     inner: Any = value
@@ -193,6 +236,7 @@ def main(module: str, top: str, folder: str, *of_web: str) -> None:
         with suppress(Exception):
             watch.add_settings(app)
     uses.written += scratch.written
+    uses.databases += scratch.databases
     Path(folder, RESULT).write_text(json.dumps(vars(uses)), encoding="utf-8")
     # Neither a thread nor an exit handler of the application may run on.
     os._exit(0)

@@ -21,7 +21,7 @@ DOTENV = Entry(".env", "file", b"DB=/home/ann/shop.db\nSEARCH=localhost:9200\n")
 def still_open(top: Path, need: dict, **given) -> list:
     (top / ".rabbitry").mkdir(exist_ok=True)
     app = {"needs": [need], "packages": [], "build_commands": [], "environment": {}, "venv": ""}
-    app |= {"exclude": [], **given}
+    app |= {"exclude": [], "directories": [], **given}
     source = Application(
         tree=top / "backend",
         entries=given.get("entries", [DOTENV]),
@@ -41,6 +41,8 @@ def still_open(top: Path, need: dict, **given) -> list:
         ({"kind": "program", "name": "jq"}, {"packages": ["jq"]}),
         ({"kind": "address", "name": "localhost:6379"}, {"environment": {"CACHE": "redis://:x@web1/1"}}),
         ({"kind": "package", "name": "pyyaml"}, {"wanted": "PyYAML>=6"}),
+        ({"kind": "package", "name": "psycopg2"}, {"wanted": "psycopg2-binary"}),
+        (PATH, {"directories": ["/home/ann"]}),
         (FILE, {"entries": [Entry("static/site.css", "file")]}),
         (FILE, {"build_commands": ["npm run build"]}),
         (PATH, {"environment": {"DB": "/srv/shop.db"}}),

@@ -4,9 +4,6 @@ from __future__ import annotations
 
 import socket
 import sqlite3
-import subprocess
-import sys
-import sysconfig
 from pathlib import Path
 
 import pytest
@@ -15,35 +12,11 @@ import yaml
 from rabbitry.dev import first_worker
 from rabbitry.stack.project_folder import SETTINGS
 from tests.unit.shared.projects.user_machine import Machine, here, servers
+from tests.unit.shared.projects.working import APP, PYTHON, needs, project, screen
 
 __all__ = ["here"]
 
-APP = 'import os, pathlib, subprocess\nfrom celery import Celery\napp = Celery("tasks")\n'
 COMPILER = {"build-essential", "pkg-config", "python3-dev"}
-PYTHON = "{}.{}".format(*sys.version_info)
-
-
-def project(here: Machine, code: str = "", files: dict[str, str] | None = None, *, venv: bool = True) -> Path:
-    """A project in git, whose virtual environment has the packages of the tests."""
-    shop = here.project("shop")
-    (shop / "web.py").unlink()
-    for name, text in {"tasks.py": APP + code, **(files or {})}.items():
-        (shop / name).parent.mkdir(parents=True, exist_ok=True)
-        (shop / name).write_text(text)
-    if venv:
-        subprocess.run([sys.executable, "-m", "venv", "--without-pip", shop / ".venv"], check=True)
-        (shop / f".venv/lib/python{PYTHON}/site-packages/tests.pth").write_text(sysconfig.get_path("purelib"))
-    subprocess.run(["git", "init", "-q", shop], check=True)
-    return shop
-
-
-def needs(here: Machine, shop: Path) -> list[dict]:
-    prod = servers(here, shop, "web1")
-    return yaml.safe_load(prod.inventory.read_text())["prod"]["vars"].get("stack_app_needs", [])
-
-
-def screen(capsys) -> str:
-    return " ".join("".join(capsys.readouterr()).split())
 
 
 def test_a_plain_project_lacks_nothing_and_gets_the_python_that_works(here: Machine, capsys) -> None:

@@ -1,0 +1,119 @@
+"""Compares the Python packages that a project uses with those that a release gets."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import PurePosixPath
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import Need
+from packaging.requirements import InvalidRequirement, Requirement
+
+from rabbitry.detect import packages
+from rabbitry.detect.installation import Installation
+from rabbitry.detect.parsing.source_files import SourceFiles, is_main
+
+# A condition that no server meets.
+FOR_DEVELOPMENT = re.compile(r"(?!.*\bnot\b).*(DEBUG|\bdebug|TESTING|TYPE_CHECKING).*")
+# What runs the code in it only sometimes.
+BRANCHES = (ast.If, ast.IfExp, ast.Match, ast.FunctionDef, ast.AsyncFunctionDef)
+
+
+@dataclass(frozen=True)
+class Release:
+    """The packages of a release: those that `installed` chooses in the folder `home`, and what they require.
+
+    `uses` has the packages of the working environment, and is empty where only the `files` could be read.
+    """
+
+    files: SourceFiles
+    home: PurePosixPath
+    installed: Installation
+    uses: Uses
+
+    def brought(self) -> set[str]:
+        """The names of these packages."""
+        requires = {normalised(name): texts for name, texts in self.uses.packages.items()}
+        return _with_requirements({*self.installed.required_names(self.files, self.home), "redis"}, requires)
+
+    def compiled(self) -> list[str]:
+        """Those that had no wheel for the working environment."""
+        return sorted(self.brought().intersection(map(normalised, self.uses.compiled)))
+
+    def add_used(self, loaded: Sequence[PurePosixPath]) -> list[Need]:
+        """Choose the groups and extras with the installed packages that the files `loaded` use.
+
+        Returns a need for each package that none has; it is optional if the code uses it only sometimes.
+        """
+        brought, found = self.brought(), dict[str, Need]()
+        named = {*self.uses.named_code}
+        # Without Celery the list was not understood.
+        for file in loaded if "celery" in brought and self.uses.provided else ():
+            for module, line, is_certain in _modules(self.files.tree(file), named, is_certain=True):
+                having = {*map(normalised, self.uses.provided.get(module.partition(".")[0], ()))}
+                if having and having.isdisjoint(brought):
+                    need: Need = {"kind": "package", "name": min(having), "at": f"{file}:{line}"}
+                    if min(having) not in found or (is_certain and "optional" in found[min(having)]):
+                        found[min(having)] = need if is_certain else {**need, "optional": True}
+        of_tools = packages.for_development(self.files, self.home) if found else set()
+        needs = [need for name, need in found.items() if "optional" not in need or name not in of_tools]
+        for need in needs:
+            self.installed.add(self.files, self.home, need["name"])
+        brought = self.brought()
+        return [need for need in needs if need["name"] not in brought]
+
+    def add_one_of(self, names: Sequence[str], at: str) -> list[Need]:
+        """Choose a group or an extra with one of the packages `names`, unless the release has one already.
+
+        Returns the need of the place `at` if the working environment shows that the release has none.
+        """
+        working = {*map(normalised, self.uses.packages)}
+        names = sorted(names, key=lambda name: name not in working)
+        for name in names:
+            if self.brought().isdisjoint(names):
+                self.installed.add(self.files, self.home, name)
+        brought = self.brought()
+        is_lacking = working and "celery" in brought and brought.isdisjoint(names)
+        return [{"kind": "package", "name": names[0], "at": at}] if is_lacking else []
+
+
+def _modules(node: ast.AST, named: Set[str], *, is_certain: bool) -> Iterator[tuple[str, int, bool]]:
+    """(module, line, whether that line always runs) for each import, and for each text that is `named`."""
+    children: Iterable[ast.AST] = ast.iter_child_nodes(node)
+    match node:
+        case ast.Import(aliases):
+            yield from ((alias.name, node.lineno, is_certain) for alias in aliases)
+        case ast.ImportFrom(str(module), _, 0):
+            yield module, node.lineno, is_certain
+        case ast.Constant(str(text)) if text in named:
+            yield text, node.lineno, is_certain
+        case ast.Try(_, [_, *_]) | ast.With():
+            # The code may go on without the package.
+            return
+        case ast.If(test, _, otherwise) if is_main(node) or FOR_DEVELOPMENT.fullmatch(ast.unparse(test)):
+            children = otherwise
+    for child in children:
+        yield from _modules(child, named, is_certain=is_certain and not isinstance(node, BRANCHES))
+
+
+def _with_requirements(names: Iterable[str], requires: Mapping[str, Sequence[str]]) -> set[str]:
+    """These packages, as `name` or `name[extra]`, and all that they require."""
+    pending, found = [*names], set[str]()
+    while pending:
+        if (text := pending.pop()) in found:
+            continue
+        found.add(text)
+        name, _, extra = text.removesuffix("]").partition("[")
+        for line in requires.get(name, ()):
+            with suppress(InvalidRequirement):
+                wanted = Requirement(line)
+                extras = {*map(normalised, re.findall(r'extra == "(.+?)"', str(wanted.marker)))}
+                if not extras or normalised(extra) in extras:
+                    other = normalised(wanted.name)
+                    pending += [other, *(f"{other}[{one}]" for one in wanted.extras)]
+    return found

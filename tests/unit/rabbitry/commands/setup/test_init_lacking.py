@@ -1,0 +1,142 @@
+"""`init --env` names what only the developer's machine has, and is silent about what a server gets too."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+import yaml
+
+from rabbitry.stack.project_folder import SETTINGS
+from tests.unit.shared.projects.user_machine import Machine, here
+from tests.unit.shared.projects.working import APP, PYTHON, needs, project, screen
+
+__all__ = ["here"]
+
+MIDDLEWARE = 'MIDDLEWARE = ["noise.middleware.Noise"]'
+PYPROJECT = '[project]\nname = "shop"\ndependencies = ["celery"]\n'
+URL = 'URL = os.environ["DATABASE_URL"]\n'
+
+
+def install(shop: Path, name: str) -> None:
+    packages = shop / f".venv/lib/python{PYTHON}/site-packages"
+    files = {f"{name}/__init__.py": "", f"{name}/middleware.py": ""}
+    files |= {
+        f"{name}-1.dist-info/RECORD": "".join(f"{file},,\n" for file in files),
+        f"{name}-1.dist-info/METADATA": f"Name: {name}\nVersion: 1\n",
+    }
+    for file, text in files.items():
+        (packages / file).parent.mkdir(exist_ok=True)
+        (packages / file).write_text(text)
+
+
+def settings(shop: Path) -> dict:
+    return yaml.safe_load((shop / SETTINGS).read_text())
+
+
+def lacking(here: Machine, shop: Path) -> list[str]:
+    return [need["name"] + "?" * ("optional" in need) for need in needs(here, shop)]
+
+
+@pytest.mark.parametrize(
+    ("code", "files", "found"),
+    [
+        (MIDDLEWARE, {}, ["noise"]),
+        ('STORAGES = {"static": {"BACKEND": "noise.middleware.Storage"}}', {}, ["noise"]),
+        ('INSTALLED_APPS = ["noise"]', {}, ["noise"]),
+        ("def make():\n    import noise\nmake()", {}, ["noise?"]),
+        (f"if os.name:\n    {MIDDLEWARE}", {}, ["noise?"]),
+        (MIDDLEWARE, {"requirements.txt": "celery\nnoise\n"}, []),
+        (MIDDLEWARE, {"requirements-dev.txt": "noise\n"}, ["noise"]),
+        (f"if os.name:\n    {MIDDLEWARE}", {"requirements-dev.txt": "noise\n"}, []),
+        (f"DEBUG = True\nif DEBUG:\n    {MIDDLEWARE}", {}, []),
+        ("try:\n    import noise\nexcept ImportError:\n    pass", {}, []),
+        ('HOST, KIND = "noise.example.org", "noise"', {}, []),
+        ("def later():\n    import noise", {"noise.py": ""}, []),
+    ],
+)
+def test_a_package_that_only_the_virtualenv_has(here: Machine, code, files, found) -> None:
+    shop = project(here, code, files)
+    install(shop, "noise")
+    assert lacking(here, shop) == found
+
+
+@pytest.mark.parametrize(
+    ("scheme", "listed", "extras", "found"),
+    [
+        ("postgresql+psycopg", "", None, ["psycopg"]),
+        ("postgresql+psycopg", 'old = ["psycopg2"]\nnew = ["psycopg[binary]"]', ["new"], []),
+        ("postgresql", 'pg = ["psycopg2-binary"]', ["pg"], []),
+        ("postgresql+asyncpg", 'pg = ["pyyaml"]', None, ["asyncpg"]),
+    ],
+)
+def test_the_driver_of_the_database_is_installed(here: Machine, scheme, listed, extras, found) -> None:
+    files = {"pyproject.toml": f"{PYPROJECT}[project.optional-dependencies]\n{listed}\n"}
+    shop = project(here, URL, {**files, ".env": f"DATABASE_URL={scheme}://db/shop\n"})
+    (shop / "requirements.txt").unlink()
+    assert (lacking(here, shop), settings(shop).get("stack_app_extras")) == (found, extras)
+
+
+def test_a_listed_driver_is_enough(here: Machine) -> None:
+    files = {
+        "requirements.txt": "celery\npsycopg2-binary\n",
+        ".env": "DATABASE_URL=postgresql+psycopg2://d/s",
+    }
+    assert lacking(here, project(here, URL, files)) == []
+
+
+@pytest.mark.parametrize(
+    ("code", "is_listed"),
+    [
+        ('URL = "sqlite:///{}"', True),
+        ('import sqlite3; sqlite3.connect("{}")', True),
+        ('URL = "sqlite:///shop.db"  # not {}', False),
+        ('URL = os.getenv("HOME", "sqlite:///{}")', False),
+    ],
+)
+def test_a_database_file_at_an_absolute_path(here: Machine, tmp_path_factory, code, is_listed) -> None:
+    path = str(tmp_path_factory.mktemp("data") / "shop.db")
+    assert lacking(here, project(here, code.format(path))) == [path] * is_listed
+
+
+@pytest.mark.parametrize(
+    ("file", "code", "is_shown"),
+    [(".flaskenv", "", True), (".env.local", 'open(".env.local").close()', True), (".env.local", "", False)],
+)
+def test_a_mode_for_development_in_each_loaded_file(here: Machine, capsys, file, code, is_shown) -> None:
+    needs(here, project(here, code, {file: "SHOP_ENV=development\nSHOP_TITLE=Shop\n"}))
+    said = screen(capsys)
+    assert (f"values for SHOP_ENV; those in {file}" in said) == is_shown and "SHOP_TITLE" not in said
+
+
+@pytest.mark.parametrize("is_exported", [False, True])
+def test_a_lock_that_up_refuses_is_named(here: Machine, capsys, is_exported: bool) -> None:
+    shop = project(here, files={"Pipfile.lock": "{}"})
+    install(shop, "pytesseract")
+    if not is_exported:
+        (shop / "requirements.txt").unlink()
+    needs(here, shop)
+    said = screen(capsys)
+    assert ("pipenv requirements" in said) != is_exported and "no packages but" not in said
+    assert ("tesseract-ocr" in settings(shop).get("stack_app_packages", ())) != is_exported
+
+
+@pytest.mark.parametrize("variables", ["os.environ", "os.environ.copy()"])
+def test_variables_that_are_found_by_their_prefix(here: Machine, capsys, variables: str) -> None:
+    here.monkeypatch.setenv("SHOP_REGION", "north")
+    here.monkeypatch.setenv("MILL_REGION", "south")
+    code = f"own = {{k: v for k, v in {variables}.items() if k.startswith('SHOP_')}}\n"
+    needs(here, project(here, f"{code}[k for k in os.environ if k.startswith('')]"))
+    said = screen(capsys)
+    assert "values for SHOP_REGION" in said and "MILL_REGION" not in said
+
+
+@pytest.mark.parametrize(
+    ("file", "is_named"),
+    [("site/app.py", True), ("docs/conf.py", False), ("examples/a.py", False), ("noxfile.py", False)],
+)
+def test_code_outside_of_the_source_is_named(here: Machine, capsys, file: str, is_named: bool) -> None:
+    shop = project(here, files={"worker/tasks.py": APP, file: ""})
+    (shop / "tasks.py").unlink()
+    needs(here, shop)
+    assert ("outside of the source `worker`" in screen(capsys)) == is_named
