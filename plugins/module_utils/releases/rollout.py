@@ -23,7 +23,7 @@ from .origin import SHORT
 from .rolling import Failed, Rolling, alone_in
 from .side_by_side import VersionedDirectory
 from .trial import TasksFail, Trial
-from .worker_check import Application, is_program, is_worker
+from .worker_check import Application, is_flower, is_program, is_worker
 
 WORKERS, OTHERS, ALL = "workers", "others", "all"
 # `up` does not roll back: a release that fails stays in use, and the next `up` continues with it.
@@ -164,14 +164,15 @@ class Rollout:
         """Restart the outdated services for the `new` release, while `trial` checks that each new worker's
         tasks do as well as under the `old` release. Returns the first failure, or None.
 
-        Beat comes after the verdict: what it sends for the new release, the old one may not know.
+        Beat comes after the verdict: what it sends for the new release, the old one may not know. Flower
+        sends no task, and restarts while the last old worker exits.
         """
         trial.begin(
             old, new, [deployment.pair for deployment in History(self.home).uses if deployment.failed]
         )
         self.rolling.trial = trial
         try:
-            first = [service for service in services if is_worker(service) or is_program(service)]
+            first = [one for one in services if is_worker(one) or is_program(one) or is_flower(one)]
             if not (failed := self._replace(first)) and services:
                 trial.run_smoke_tasks(services[0])
             return failed or self._replace([service for service in services if service not in first])

@@ -45,6 +45,11 @@ def is_worker(service: Service) -> bool:
     return "worker" in service.command and bool(option_value(service, "-Q"))
 
 
+def is_flower(service: Service) -> bool:
+    """Whether a service is the dashboard Flower."""
+    return service.name.startswith("stack-flower")
+
+
 def is_program(service: Service) -> bool:
     """Whether a service is another program of the release, such as a web server."""
     return service.name.startswith("stack-program-")

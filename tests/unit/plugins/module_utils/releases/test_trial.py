@@ -197,6 +197,19 @@ def test_beat_gets_the_release_only_after_the_verdict(stream):
     assert stream.machine.starts() == ["one", "two", "check", "beat"]
 
 
+def test_flower_restarts_with_the_last_worker_and_is_rolled_back_with_it(stream):
+    stream.machine.define("flower", ("stack-flower", ["/bin/celery", "-A", "shop", "flower"]))
+    stream.machine.hand.calls.clear()
+    stream.count(A, succeeded=1000)
+    stream.each = lambda: {"failed" if stream.watched == "two" else "succeeded": 5}
+    stream.refusal(part="all")
+    assert stream.machine.starts().count("stack-flower") == 2 and "beat" not in stream.machine.starts()
+    stream.machine.hand.calls.clear()
+    stream.each, stream.ends = lambda: {"succeeded": 5}, {"check": {"state": "SUCCESS"}}
+    stream.deploy(C, "2", [SmokeTask("check")], "all")
+    assert stream.machine.starts() == ["one", "two", "stack-flower", "check", "beat"]
+
+
 @pytest.mark.parametrize(
     ("ago", "runs", "tasks"), [(20, 1000, {"shop.work"}), (0, 2, {"shop.work"}), (0, 1000, {"shop.mail"})]
 )
