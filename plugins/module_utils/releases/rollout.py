@@ -193,7 +193,8 @@ class Rollout:
         Workers and programs come one by one. Beat and Flower start together, as soon as no old worker is
         left: beat may send tasks that only the new workers know.
         """
-        due = [service for service in services if self.rolling.is_due(service)]
+        # One that was restarted for a failed release has no record yet of the files that it runs with.
+        due = [one for one in services if one.name in self.rolling.started or self.rolling.is_due(one)]
         last_worker = next(filter(is_worker, reversed(due)), None)
         together = [service for service in due if not (is_worker(service) or is_program(service))]
         self.rolling.started.clear()
