@@ -23,6 +23,7 @@ DRIVERS = {
     "postgresql": ("psycopg", "psycopg2", "psycopg2-binary", "asyncpg", "pg8000"),
     "mysql": ("mysqlclient", "pymysql", "aiomysql", "asyncmy", "mysql-connector-python", "mariadb"),
 }
+SQLALCHEMY = {"sqlalchemy", "flask-sqlalchemy", "sqlmodel"}
 PORTS = {"postgresql": 5432, "mysql": 3306}
 ADDRESS = "stack_app_database_url"
 
@@ -86,7 +87,7 @@ def driver(scheme: str, packages: Set[str], listing: str) -> str:
 
     Its default for PostgreSQL is psycopg2 before 2.1, and psycopg since.
     """
-    if packages.isdisjoint(("sqlalchemy", "flask-sqlalchemy", "sqlmodel")):
+    if packages.isdisjoint(SQLALCHEMY):
         return ""
     if scheme == "mysql":
         return "pymysql" if "pymysql" in packages and "mysqlclient" not in packages else ""
@@ -115,13 +116,20 @@ def value(variable: Variable, scheme: str, example: str, driver: str = "") -> st
         return address(scheme, sample, driver)
     part = _part(variable)
     if part == "ENGINE":
-        named = (text for text in (example, variable.default) if re.search(KINDS[scheme], text))
+        named = (
+            text for text in (example, variable.default, *variable.choices) if re.search(KINDS[scheme], text)
+        )
         engine = next((one for one in named if re.fullmatch(r"[a-z0-9_.+]+", one)), "")
         # SQLAlchemy's name for it.
         engine = engine or (f"{scheme}+{driver}".rstrip("+") if variable.default == "sqlite" else "")
         return engine or (f"django.db.backends.{scheme}" if variable.target == "ENGINE" else None)
     default = f" | default({PORTS[scheme]}, true)" if part == "PORT" else ""
     return Template(f"{{{{ {ADDRESS} | {PARTS[part]}{default} }}}}") if part else None
+
+
+def chooses_sqlite(variable: Variable) -> bool:
+    """Whether a variable names the kind of database, and that is SQLite unless it is set."""
+    return _part(variable) == "ENGINE" and "sqlite" in variable.default
 
 
 def address(scheme: str, sample: str, driver: str) -> Template:

@@ -44,6 +44,8 @@ class Variable:
     default: str = ""
     may_be_needed: bool = False
     line: int = field(default=0, compare=False)
+    choices: tuple[str, ...] = field(default=(), compare=False)
+    """The texts with which its file compares its value."""
 
     @property
     def target(self) -> str:
@@ -101,11 +103,19 @@ def _reads(file: PurePosixPath, tree: ast.Module, readers: Readers, called: Set[
         dotted(used) or used for node in parents for used in _failing_with_none(node) if is_certain(node)
     }
     demanded = {name for node in parents for name in _demanded(node)}
+    comparisons = [
+        (dotted(node.left) if isinstance(node.left, ast.Name) else node.left, text)
+        for node in parents
+        if isinstance(node, ast.Compare)
+        for text in filter(None, map(text_of, ast.walk(node.comparators[0])))
+    ]
     for node, parent in parents.items():
         for read in readers.reads_in(node):
             if any(is_main(outer) for _, outer in above(node)):
                 continue
-            targets = [name for pair in [*above(node)][::-1] for name in _targets(*pair)]
+            # What a condition tests is not the value of the setting around it.
+            path = takewhile(lambda pair: pair[0] is not getattr(pair[1], "test", None), above(node))
+            targets = [name for pair in [*path][::-1] for name in _targets(*pair)]
             if (
                 isinstance(parent, ast.BoolOp)
                 and isinstance(parent.op, ast.Or)
@@ -117,8 +127,11 @@ def _reads(file: PurePosixPath, tree: ast.Module, readers: Readers, called: Set[
             is_needed, line = is_required and is_certain(node), getattr(node, "lineno", 0)
             is_required |= not _text(read.default) and name in demanded
             names = (read.name,) if isinstance(node, ast.ClassDef) else tuple(targets)
+            own = (node, name) if name else (node,)
+            choices = tuple(text for compared, text in comparisons if compared in own)
+            default = _text(read.default)
             yield Variable(
-                read.name, file, is_needed, names, _text(read.default), is_required != is_needed, line
+                read.name, file, is_needed, names, default, is_required != is_needed, line, choices
             )
 
 

@@ -213,14 +213,17 @@ class Evidence:
             folders.sort()
             count += len(files)
             for path in (Path(place, file) for file in sorted(files)):
-                is_made = OUTPUT.fullmatch(path.name) or "site-packages" in path.parts
+                is_made = OUTPUT.fullmatch(path.name) or re.search(r"site-packages/|\.egg-info/", str(path))
                 is_made = is_made or any(path.is_relative_to(one) for one in self._written)
                 if not is_made and str(relative / path.name) not in self._sent and path.is_file():
                     yield str(relative / path.name)
 
     @cached_property
     def _written(self) -> list[str]:
-        return [path for path in self.uses.written if not self._top.is_relative_to(path)]
+        # An application that makes a folder can start without what it has stored there.
+        kept = {self._top / folder for name in self._sent for folder in PurePosixPath(name).parents}
+        made = (path for path in self.uses.made if Path(path) not in kept)
+        return [path for path in (*self.uses.written, *made) if not self._top.is_relative_to(path)]
 
     def paths(self) -> Iterator[Need]:
         """The paths in a sent file that are a database's, are in the user's home, or were read."""

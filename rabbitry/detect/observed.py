@@ -57,6 +57,16 @@ class Observation:
         read = (dotenv.read(files, path.relative_to(top)) for path in paths if path.is_relative_to(top))
         return {name: stated for found in read for name, stated in found.items() if stated.text}
 
+    def writes_beside_packages(self, files: SourceFiles) -> bool:
+        """Whether the import makes something in the project, but in none of its packages."""
+        top = files.root.resolve()
+        paths = map(PurePosixPath, (*self.uses.made, *self.uses.written))
+        inside = (path.relative_to(top) for path in paths if top in path.parents)
+        return any(
+            all(folder / "__init__.py" not in files.names for folder in (path, *path.parents))
+            for path in inside
+        )
+
     def _read(self) -> dict[str, Stated]:
         return {
             name: _at(place) for name, place in self.uses.variables.items() if not OF_SHELL.fullmatch(name)

@@ -90,6 +90,8 @@ class Project:
     differences: list[str] = field(default_factory=list)
     obstacle: Fault | None = None
     stores_no_results: bool = False
+    has_tables: bool = False
+    """Whether it describes the tables of its database with SQLAlchemy."""
     broker: Stated | None = None
     """Its broker so far, unless that is RabbitMQ."""
     seen: Observation | None = None
@@ -135,6 +137,7 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
         _add_processes(project, layout, layout.module, taken)
     required = installed.required_names(files, home)
     project.compiled = _release(project, layout).compiled()
+    project.has_tables = bool(project.database and required & database.SQLALCHEMY)
     installed.system |= dict.fromkeys(packages.system(required, project.compiled), str(listing))
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
         installed.system["gettext"] = step.where
@@ -180,6 +183,14 @@ def _add_module(project: Project, layout: Layout, module: Module) -> None:
         project.others["stack_app_install"] = Stated(
             "copy", module.file if is_inside else layout.home / "pyproject.toml"
         )
+    elif (
+        is_built
+        and module.path != layout.source
+        and project.seen
+        and project.seen.writes_beside_packages(layout.files)
+    ):
+        # In a wheel, a path beside the package would lie in the virtual environment, which is read-only.
+        project.others["stack_app_install"] = Stated("copy", module.file)
 
 
 def _add_processes(project: Project, layout: Layout, module: Module, taken: Taken) -> None:
@@ -283,6 +294,11 @@ def _add_environment(
     together = deployments.together(*(start.process for start in starts))
     given = {**stated, **in_dotenv, **before, **deployed}
     project.broker = broker.other(files, loaded, given, together)
+    if seen and seen.uses.broker.startswith("redis"):
+        project.broker = project.broker or Stated(broker.REDIS, project.modules[0].file)
+        # Such code may use what only a connection to Redis has.
+        if seen.uses.talks_to_broker:
+            project.others["stack_broker"] = Stated("redis", project.modules[0].file)
     # Celery prefers this variable, so the backend in the code was never in use.
     if (backend := deployed.get(differences.BACKEND)) and "://" in backend.text:
         project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)

@@ -157,6 +157,8 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
         yield "your database's address in stack_app_database_url (docs/database.md)"
     if project.evidence and not project.steps.release and (folder := project.evidence.migrations()):
         yield f"the command that applies the migrations in {folder}, in stack_app_release_commands"
+    elif project.has_tables and not project.steps.release:
+        yield "the command that makes the tables of a new database, in stack_app_release_commands"
     unknown = [name for name in project.compiled if name.removesuffix("-binary") not in SYSTEM]
     omitted = (one.text for kind, one in project.left_out if kind == left_out.Kind.PACKAGE)
     if unknown and (headers := sorted({name for name in omitted if name.endswith("-dev")})):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import enum
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import suppress
@@ -22,6 +23,15 @@ from rabbitry.detect.parsing.source_files import SourceFiles, is_main
 FOR_DEVELOPMENT = re.compile(r"(?!.*\bnot\b).*(DEBUG|\bdebug|TESTING|TYPE_CHECKING).*")
 # What runs the code in it only sometimes.
 BRANCHES = (ast.If, ast.IfExp, ast.Match, ast.FunctionDef, ast.AsyncFunctionDef)
+
+
+class Use(enum.IntEnum):
+    """How much a line of code depends on a package."""
+
+    ALWAYS = 0
+    SOMETIMES = 1
+    # Below `try` or `with`, where the code may go on without it.
+    TRIED = 2
 
 
 @dataclass(frozen=True)
@@ -50,18 +60,22 @@ class Release:
 
         Returns a need for each package that none has; it is optional if the code uses it only sometimes.
         """
-        brought, found = self.brought(), dict[str, Need]()
-        named = {*self.uses.named_code}
+        brought, named = self.brought(), {*self.uses.named_code}
+        places: dict[str, list[tuple[Use, str]]] = {}
         # Without Celery the list was not understood.
         for file in loaded if "celery" in brought and self.uses.provided else ():
-            for module, line, is_certain in _modules(self.files.tree(file), named, is_certain=True):
+            for module, line, use in _modules(self.files.tree(file), named, Use.ALWAYS):
                 having = {*map(normalised, self.uses.provided.get(module.partition(".")[0], ()))}
                 if having and having.isdisjoint(brought):
-                    need: Need = {"kind": "package", "name": min(having), "at": f"{file}:{line}"}
-                    if min(having) not in found or (is_certain and "optional" in found[min(having)]):
-                        found[min(having)] = need if is_certain else {**need, "optional": True}
-        of_tools = packages.for_development(self.files, self.home) if found else set()
-        needs = [need for name, need in found.items() if "optional" not in need or name not in of_tools]
+                    places.setdefault(min(having), []).append((use, f"{file}:{line}"))
+        of_tools = packages.for_development(self.files, self.home) if places else set()
+        needs: list[Need] = []
+        for name, found in places.items():
+            use, at = min(found, key=lambda place: place[0])
+            if use == Use.ALWAYS and max(found)[0] < Use.TRIED:
+                needs.append({"kind": "package", "name": name, "at": at})
+            elif use < Use.TRIED and name not in of_tools:
+                needs.append({"kind": "package", "name": name, "at": at, "optional": True})
         for need in needs:
             self.installed.add(self.files, self.home, need["name"])
         brought = self.brought()
@@ -82,23 +96,22 @@ class Release:
         return [{"kind": "package", "name": names[0], "at": at}] if is_lacking else []
 
 
-def _modules(node: ast.AST, named: Set[str], *, is_certain: bool) -> Iterator[tuple[str, int, bool]]:
-    """(module, line, whether that line always runs) for each import, and for each text that is `named`."""
+def _modules(node: ast.AST, named: Set[str], use: Use) -> Iterator[tuple[str, int, Use]]:
+    """(module, line, use) for each import in a `node` of that `use`, and for each text that is `named`."""
     children: Iterable[ast.AST] = ast.iter_child_nodes(node)
     match node:
         case ast.Import(aliases):
-            yield from ((alias.name, node.lineno, is_certain) for alias in aliases)
+            yield from ((alias.name, node.lineno, use) for alias in aliases)
         case ast.ImportFrom(str(module), _, 0):
-            yield module, node.lineno, is_certain
+            yield module, node.lineno, use
         case ast.Constant(str(text)) if text in named:
-            yield text, node.lineno, is_certain
+            yield text, node.lineno, use
         case ast.Try(_, [_, *_]) | ast.With():
-            # The code may go on without the package.
-            return
+            use = Use.TRIED
         case ast.If(test, _, otherwise) if is_main(node) or FOR_DEVELOPMENT.fullmatch(ast.unparse(test)):
             children = otherwise
     for child in children:
-        yield from _modules(child, named, is_certain=is_certain and not isinstance(node, BRANCHES))
+        yield from _modules(child, named, max(use, Use.SOMETIMES) if isinstance(node, BRANCHES) else use)
 
 
 def _with_requirements(names: Iterable[str], requires: Mapping[str, Sequence[str]]) -> set[str]:

@@ -118,6 +118,8 @@ def _entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[En
             yield Entry(name, mode, Kind.DEVELOPMENT)
         elif entry:
             yield entry
+        elif variable and witnesses.scheme and database.chooses_sqlite(variable):
+            yield Entry(name, Stated("", variable.file, variable.line), Kind.NEEDED)
         elif variable and (variable.is_needed or variable.may_be_needed) and name not in witnesses.own:
             kind = Kind.NEEDED if variable.is_needed or name in witnesses.working else Kind.PERHAPS
             yield Entry(name, Stated(_sample(name, stated), variable.file, variable.line), kind)
@@ -203,9 +205,8 @@ def _live(variable: Variable, witnesses: Witnesses, address: str | None) -> Entr
         or (witnesses.scheme and database.value(variable, witnesses.scheme, example, witnesses.driver))
     )
     if not value and DEBUG.fullmatch(name):
-        if variable.is_needed or own.get(name, variable.default).lower() in ("1", "on", "true", "yes"):
-            sample = own.get(name) or variable.default or example
-            value = {"True": "False", "False": "False", "true": "false", "false": "false"}.get(sample, "0")
+        if variable.is_needed or own.get(name, variable.default).lower() in development_values.ON:
+            value = off_like(own.get(name) or variable.default or example)
     elif not value and name not in own:
         if DOMAIN.fullmatch(name) or variable.target == "ALLOWED_HOSTS":
             value, kind = _local_names(variable, example), Kind.DOMAIN
@@ -214,6 +215,11 @@ def _live(variable: Variable, witnesses: Witnesses, address: str | None) -> Entr
         elif address is None and name in witnesses.deployed and _holds_on_hosts(name, witnesses):
             return Entry(name, witnesses.deployed[name])
     return Entry(name, Stated(value, variable.file, variable.line), kind) if value else None
+
+
+def off_like(sample: str) -> str:
+    """The value that turns a switch off, in the style of its value `sample`."""
+    return {"True": "False", "False": "False", "true": "false", "false": "false"}.get(sample, "0")
 
 
 def _local_names(variable: Variable, example: str) -> str:

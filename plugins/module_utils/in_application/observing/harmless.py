@@ -44,10 +44,10 @@ def command_of(event: str, arguments: tuple[Any, ...]) -> list[str]:
     return words[2].split() if words[:2] == ["/bin/sh", "-c"] else words
 
 
-def is_describing() -> bool:
-    """Whether the standard library is starting a program for its own purposes."""
+def is_called_by(*modules: str) -> bool:
+    """Whether one of these modules has caused the present call."""
     frame: Any = sys._getframe()
-    while frame and frame.f_globals.get("__name__") not in DESCRIBING:
+    while frame and frame.f_globals.get("__name__") not in modules:
         frame = frame.f_back
     return bool(frame)
 
@@ -58,6 +58,7 @@ class Scratch:
     def __init__(self, top: str) -> None:
         self.top, self.written = os.path.realpath(top), set[str]()
         self.databases: list[str] = []
+        self.folders: list[str] = []
         self._is_busy = False
 
     def is_own(self, path: Any) -> bool:
@@ -78,6 +79,7 @@ class Scratch:
             if real not in self.written and original.parent.is_dir():
                 copy.parent.mkdir(parents=True, exist_ok=True)
                 if original.is_dir():
+                    self.folders.append(real)
                     return path
                 if original.is_file():
                     shutil.copyfile(real, copy) if original.stat().st_size < LARGEST else copy.touch()
@@ -107,7 +109,7 @@ class Scratch:
                 REFUSED.append("a connection")
                 raise ConnectionRefusedError(errno.ECONNREFUSED, "`init` allows no connection")
         elif words := command_of(event, arguments):
-            if not ASKING.fullmatch(" ".join(words)) and not is_describing():
+            if not ASKING.fullmatch(" ".join(words)) and not is_called_by(*DESCRIBING):
                 REFUSED.append(f"the program `{words[0]}`")
                 raise PermissionError(errno.EACCES, "`init` starts no program", words[0])
         elif event == "open" and arguments[2] & WRITING:

@@ -18,6 +18,7 @@ from importlib import import_module, metadata
 from importlib.util import find_spec
 from pathlib import Path, PurePath
 from typing import Any
+from urllib.parse import urlsplit
 
 from ..addresses import addresses_of, setting_tables
 from ..late_handlers import imported_app
@@ -40,6 +41,10 @@ class Uses:
     """Why the import has ended early."""
     refused: list[str] = field(default_factory=list)
     django_settings: str = ""
+    broker: str = ""
+    """The scheme of the address that the application has for its broker."""
+    talks_to_broker: bool = False
+    """Whether the import itself has tried to connect to the broker."""
     modules: list[str] = field(default_factory=list)
     """The project's files, relative to its top, in the order of their import."""
     packages: dict[str, list[str]] = field(default_factory=dict)
@@ -62,6 +67,8 @@ class Uses:
     """The files of SQLite that were opened, or that a setting names, by an absolute path."""
     written: list[str] = field(default_factory=list)
     """The paths that were written, or that settings name for writing."""
+    made: list[str] = field(default_factory=list)
+    """The folders that exist, and that the import would have made otherwise."""
     programs: dict[str, str] = field(default_factory=dict)
     """{program that was started: place}"""
     ports: dict[str, str] = field(default_factory=dict)
@@ -118,8 +125,8 @@ class Watch:
 
             def __getitem__(self, name: str) -> str:
                 value: str = super().__getitem__(name)
-                # A copy of all variables is no use of one.
-                if sys._getframe(1).f_code.co_name not in ("__iter__", "copy", "update"):
+                # A loop over all variables, as for a copy, is no use of one.
+                if not isinstance(name, Name):
                     note(name)
                 return value
 
@@ -131,12 +138,14 @@ class Watch:
             if place := self.place():
                 uses.read.setdefault(os.path.abspath(os.fsdecode(arguments[0])), place)  # noqa: PTH100
         elif words := harmless.command_of(event, arguments):
-            if (place := self.place()) and not harmless.is_describing():
+            if (place := self.place()) and not harmless.is_called_by(*harmless.DESCRIBING):
                 uses.programs.setdefault(words[0], place)
         elif event in ("socket.connect", "socket.getaddrinfo"):
             address = arguments[1] if event == "socket.connect" else arguments
             is_port = isinstance(address, tuple) and str(address[1]).isdigit() and int(address[1])
-            if is_port and place_of(address[0], 0)[0] == "127.0.0.1":
+            if harmless.is_called_by("kombu.connection"):
+                uses.talks_to_broker = True
+            elif is_port and place_of(address[0], 0)[0] == "127.0.0.1":
                 uses.ports.setdefault(str(address[1]), self.place())
 
     def add_modules(self) -> None:
@@ -169,6 +178,7 @@ class Watch:
     def add_settings(self, app: Any) -> None:
         """Record the paths and the addresses of this machine that the application's settings have."""
         uses, django = self.uses, sys.modules.get("django.conf")
+        uses.broker = urlsplit(str(app.conf.broker_url or "")).scheme
         uses.written += filter(None, map(real_path, named_folders()))
         tables = [*setting_tables(app)]
         if django and django.settings.configured:
@@ -232,11 +242,12 @@ def main(module: str, top: str, folder: str, *of_web: str) -> None:
         uses.error = f"{type(error).__name__}: {error}"
     uses.refused = list(dict.fromkeys(harmless.REFUSED))
     watch.add_modules()
-    if app:
-        with suppress(Exception):
-            watch.add_settings(app)
+    with suppress(Exception):
+        # An import that has ended early has often made its application by then.
+        watch.add_settings(app or sys.modules["celery"].current_app)
     uses.written += scratch.written
     uses.databases += scratch.databases
+    uses.made = scratch.folders
     Path(folder, RESULT).write_text(json.dumps(vars(uses)), encoding="utf-8")
     # Neither a thread nor an exit handler of the application may run on.
     os._exit(0)

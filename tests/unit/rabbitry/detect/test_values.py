@@ -250,3 +250,20 @@ def test_the_parts_of_a_server_do_not_go_to_sqlite(tmp_path, default, value):
     given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
     variables = written(tmp_path, given)["stack_app_environment"]
     assert "DB_HOST" in variables and variables.get("DB_DRIVER") == value
+
+
+@pytest.mark.parametrize(("other", "value"), [("postgres", "postgres"), ("mysql", None)])
+def test_a_switch_for_the_database_gets_the_word_that_the_code_tests(tmp_path, other, value):
+    lines = f'KIND = os.getenv("DB_ENGINE", "sqlite3")\nif KIND == "{other}":\n    os.getenv("DB_HOST")'
+    given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
+    assert written(tmp_path, given)["stack_app_environment"].get("DB_ENGINE") == value
+    assert ("DB_ENGINE" in " ".join(said(tmp_path, given, "edit"))) == (not value)
+
+
+def test_a_variable_in_a_condition_is_not_the_value_of_the_setting(tmp_path):
+    lines = """
+ALLOWED_HOSTS = ["*"] if os.getenv("IS_OPEN", "no") == "yes" else os.getenv("NAMES")
+DATABASES = {"default": {} if os.getenv("POSTGRES_HOST") is None else {"HOST": os.getenv("POSTGRES_HOST")}}
+"""
+    given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
+    assert written(tmp_path, given)["stack_app_environment"].keys() == {"NAMES", "POSTGRES_HOST"}

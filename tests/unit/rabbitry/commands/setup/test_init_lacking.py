@@ -51,6 +51,7 @@ def lacking(here: Machine, shop: Path) -> list[str]:
         (f"if os.name:\n    {MIDDLEWARE}", {"requirements-dev.txt": "noise\n"}, []),
         (f"DEBUG = True\nif DEBUG:\n    {MIDDLEWARE}", {}, []),
         ("try:\n    import noise\nexcept ImportError:\n    pass", {}, []),
+        (f"{MIDDLEWARE}\ntry:\n    import noise\nexcept ImportError:\n    pass", {}, ["noise?"]),
         ('HOST, KIND = "noise.example.org", "noise"', {}, []),
         ("def later():\n    import noise", {"noise.py": ""}, []),
     ],
@@ -140,3 +141,64 @@ def test_code_outside_of_the_source_is_named(here: Machine, capsys, file: str, i
     (shop / "tasks.py").unlink()
     needs(here, shop)
     assert ("outside of the source `worker`" in screen(capsys)) == is_named
+
+
+@pytest.mark.parametrize("copy", ["{}.update(os.environ)", "{**os.environ}", "dict(os.environ)"])
+def test_a_copy_of_all_variables_uses_none(here: Machine, capsys, copy: str) -> None:
+    here.monkeypatch.setenv("MILL_REGION", "south")
+    needs(here, project(here, copy))
+    assert "MILL_REGION" not in screen(capsys)
+
+
+@pytest.mark.parametrize(
+    ("otherwise", "found"),
+    [("import redis; cache = redis.Redis()", ["localhost:6379"]), ("raise KeyError('SECRET')", [])],
+)
+def test_the_import_takes_the_branch_of_a_server(here: Machine, capsys, otherwise: str, found) -> None:
+    code = f'if os.getenv("DEBUG") != "True":\n    {otherwise}\n'
+    assert lacking(here, project(here, code, {".env": "DEBUG=True"})) == found
+    assert "1 module with Python" in screen(capsys)
+
+
+@pytest.mark.parametrize(
+    ("code", "found"),
+    [
+        ('open("data/key").close()', ["data/key"]),
+        ('os.makedirs("data", exist_ok=True); open("data/key").close()', []),
+        ('open("shop.egg-info/PKG-INFO").close()', []),
+    ],
+)
+def test_what_the_application_makes_is_not_sent(here: Machine, code: str, found) -> None:
+    files = {"data/key": "", "shop.egg-info/PKG-INFO": "", ".gitignore": "data/\n*.egg-info\n"}
+    assert lacking(here, project(here, code, files)) == found
+
+
+@pytest.mark.parametrize(
+    ("listed", "procfile", "is_asked"),
+    [("sqlalchemy", "", True), ("sqlalchemy", "release: python tasks.py", False), ("", "", False)],
+)
+def test_a_new_database_has_no_tables(here: Machine, capsys, listed, procfile, is_asked) -> None:
+    files = {"requirements.txt": f"celery\npsycopg\n{listed}\n", "Procfile": procfile}
+    needs(here, project(here, URL, {**files, ".env": "DATABASE_URL=postgresql://db/shop"}))
+    assert ("makes the tables" in screen(capsys)) == is_asked
+
+
+@pytest.mark.parametrize(
+    ("url", "connects", "broker"), [("redis", True, "redis"), ("redis", False, None), ("amqp", True, None)]
+)
+def test_an_import_that_talks_to_redis_as_its_broker_keeps_it(here: Machine, capsys, url, connects, broker):
+    code = f'app.conf.broker_url = open("broker.cfg").read()\n{"app.connection().connect()" * connects}'
+    shop = project(here, code, {"broker.cfg": f"{url}://localhost"})
+    needs(here, shop)
+    assert settings(shop).get("stack_broker") == broker
+    assert ("the broker becomes RabbitMQ" in screen(capsys)) == (not connects)
+
+
+@pytest.mark.parametrize(("parent", "install"), [(1, "copy"), (0, None), (3, None)])
+def test_a_package_that_makes_folders_beside_itself_is_copied(here: Machine, parent: int, install) -> None:
+    code = f'{APP}(pathlib.Path(__file__).parents[{parent}] / "data").mkdir(exist_ok=True)\n'
+    files = {"src/shop/__init__.py": "", "src/shop/jobs.py": code}
+    shop = project(here, files={**files, "pyproject.toml": f"{PYPROJECT}[build-system]\n"})
+    (shop / "tasks.py").unlink()
+    needs(here, shop)
+    assert settings(shop).get("stack_app_install") == install
