@@ -10,11 +10,12 @@ from tests.flow.services.stream import APPS, each_task_runs_once
 from tests.support.checkout import CLONE
 from tests.support.hosts import Host
 from tests.support.released.version import clone_released, pull_today
+from tests.support.service import HostService
 from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 
-RELEASES, BACKUP = {"1.5.0": "289115d1", "1.4.0": "b56dfd05"}, "/srv/backup"
+RELEASES, BACKUP = {"1.6.0": "19be605c", "1.5.0": "289115d1", "1.4.0": "b56dfd05"}, "/srv/backup"
 
 
 def counts(stack):
@@ -54,8 +55,11 @@ def test_the_record_opens_before_up(stack):
 
 
 def test_each_task_runs_once_and_is_added_to_the_record(stack):
+    servers = [HostService(stack.host, name) for name in ("rabbitmq-server", "redis-server")]
+    before = [server.pid() for server in servers]
     with each_task_runs_once(stack.host, drain_seconds=300) as (_, early):
         stack.inv("up", seconds=600)
+    assert all(before) and [server.pid() for server in servers] == before
     wait_for_counts(stack, 3 + len(early.lines("ran")), 1)
 
 
