@@ -28,7 +28,7 @@ from ..plugin_utils.inventory.apps import applications, needs_others
 from ..plugin_utils.inventory.broker_kind import check_server
 from ..plugin_utils.inventory.programs import judge_packages
 from ..plugin_utils.inventory.resolve import Resolver
-from ..plugin_utils.plan import gather
+from ..plugin_utils.plan import gather, role_values
 from ..plugin_utils.preflight import (
     between_hosts,
     broker_change,
@@ -329,7 +329,7 @@ def read_roles(
     ansible_facts = {**given.get("ansible_facts", {}), **host_facts(facts, None, engine)}
     probed = replace(resolver, given={**given, "ansible_facts": ansible_facts})
     names = [name for options in inventory.roles.values() for name in options if name in given]
-    role_variables, unresolved = gather.role_variables(probed, names)
+    role_variables, unresolved = role_values.role_variables(probed, names)
     # After a fault in the inventory, the roles' variables that use the same value would only repeat it.
     faults += [] if faults else unresolved
     for variables_of_app in role_variables:

@@ -7,12 +7,10 @@ from __future__ import annotations
 
 import json
 import os
-import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, fields, replace
-from functools import partial, reduce
-from operator import getitem
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -48,7 +46,6 @@ from .servers import Servers
 PLAN = "rabbitry_plan"
 # An error that the filter `default` does not hide.
 NO_PLAN_YET = trust_as_template(f"{{{{ undef() | mandatory('{WAITS}') }}}}")
-ONLY_A_NAME = re.compile(r"\{\{ ([\w.]+) \}\}")
 # Variables whose defaults generate a secret below `stack_state_dir`.
 GENERATED = [name for name in STACK if name.endswith(("_password", "_secret_key", "_cookie"))]
 # Variables that only repeat a part of the plan, for use in others.
@@ -184,40 +181,6 @@ def _projects(state: Path, given: Vars) -> tuple[list[projects.Settings], list[F
         )
         return [], [Fault(message, "./inv init --env prod --host USER@HOST   # in the project's folder")]
     return found, []
-
-
-def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], list[Fault]]:
-    """Resolve the role variables `names` once for each application. Returns (a dictionary of values for each
-    application, a fault for each variable that cannot be resolved).
-    """
-    found = planned(resolver)
-    known = {**resolver.given, **found.values, PLAN: found.plan or NO_PLAN_YET}
-    if found.failures or not found.plan:
-        return [resolver.values(names, known)[0]], found.failures
-    by_application: list[Vars] = []
-    faults: list[Fault] = []
-    for app in found.plan["apps"]:
-        parts = {PLAN: found.plan, "wiring_app": app, "wiring_app_roles": found.plan["by_app"][app["label"]]}
-        copied = copy_resolved({name: known[name] for name in names}, found.values | parts)
-        others = [name for name in names if name not in copied]
-        values, unresolved = resolver.values(others, {**known, "wiring_app": app})
-        by_application.append(copied | values)
-        faults += unresolved
-    return by_application, faults
-
-
-def copy_resolved(templates: Vars, resolved: Vars) -> Vars:
-    """Look up in `resolved` the value of each variable whose template is only `{{ a.name }}`, as nearly all
-    lines of table.yml are. Other variables are left out.
-
-    Ansible would compile a template for each of them, which takes most of the time of preflight.
-    """
-    values = {}
-    for name, template in templates.items():
-        if isinstance(template, str) and (path := ONLY_A_NAME.fullmatch(template)):
-            with suppress(KeyError, TypeError):
-                values[name] = reduce(getitem, path[1].split("."), resolved)
-    return values
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from ...module_utils.arguments.rollout import ARGUMENTS as ROLLOUT
 from ..collection import COLLECTION
 from ..explanation import inventory_names
 from ..inventory.resolve import Resolver, Vars
-from ..plan.gather import copy_resolved
+from ..plan.role_values import copy_resolved
 from ..run_record import DeployRecord
 from ..schema.app_types import App
 from ..source.application import KEYS, ROLE, Application
