@@ -213,8 +213,8 @@ class Evidence:
             folders.sort()
             count += len(files)
             for path in (Path(place, file) for file in sorted(files)):
-                is_made = OUTPUT.fullmatch(path.name) or re.search(r"site-packages/|\.egg-info/", str(path))
-                is_made = is_made or any(path.is_relative_to(one) for one in self._written)
+                is_output = OUTPUT.fullmatch(path.name) or re.search(r"site-packages/|\.egg-info/", str(path))
+                is_made = is_output or any(path.is_relative_to(one) for one in self._written)
                 if not is_made and str(relative / path.name) not in self._sent and path.is_file():
                     yield str(relative / path.name)
 

@@ -61,7 +61,7 @@ class Observation:
         """Whether the import makes something in the project, but in none of its packages."""
         top = files.root.resolve()
         paths = map(PurePosixPath, (*self.uses.made, *self.uses.written))
-        inside = (path.relative_to(top) for path in paths if top in path.parents)
+        inside = (path.relative_to(top) for path in paths if path.parent.is_relative_to(top))
         return any(
             all(folder / "__init__.py" not in files.names for folder in (path, *path.parents))
             for path in inside
