@@ -74,7 +74,7 @@ class TestBackends:
     def test_two_are_refused_with_the_way_out(self, site: ssh.Site) -> None:
         decide(site, "r1", "r2")
         said = site.inv("up", "--env", ENV, seconds=QUICK, check=False)
-        assert said.rc == 1 and "one sentinel is not a majority" in said.err, said
+        assert said.rc == 1 and "the remaining sentinel is not a majority" in said.err, said
         assert "add a third host to the group `backends`" in said.err, said
         assert not site.targets["r2"].exists("/etc/redis/redis.conf")
 

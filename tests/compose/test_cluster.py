@@ -156,7 +156,7 @@ def test_a_broker_that_is_killed_takes_no_task_along(cluster: Contained, victim:
 def test_a_cluster_is_not_taken_apart(cluster: Contained) -> None:
     decide(cluster, 1)
     refused = cluster.inv("up", check=False)
-    assert refused.rc == 1 and "this stack has a cluster of 3 brokers" in refused.err
+    assert refused.rc == 1 and "its data in a cluster of 3 brokers" in refused.err
     assert set(NODES) <= set(cluster.containers())
     decide(cluster, 3)
 

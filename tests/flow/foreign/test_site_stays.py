@@ -96,7 +96,7 @@ def test_two_runs_of_up_and_five_lines_hand_the_workers_over(host: Host) -> None
 
     # With another database the workers leave the site behind.
     host.run("sed -i s,6379/0,6379/2, .rabbitry/group_vars/prod.yml", cwd=PROJECT)
-    assert "broker is not redis://localhost:6379/0" in rabbitry(host, "up").text
+    assert "do not use the broker redis://localhost:6379/0" in rabbitry(host, "up").text
     host.run(["python3", "-c", UPLOAD])
     assert "1 task of `gallery` waits at" in rabbitry(host, "doctor", check=False).text
 
