@@ -92,7 +92,7 @@ def test_another_folder_is_told_who_has_the_passwords(installed: Called, tmp_pat
     refused = other.inv("up", "--on", "compose", check=False)
     assert refused.rc == 1 and f"their passwords are in `{installed.environment.state}`" in refused.err
     for verb in (["down"], ["destroy", "--yes"]):
-        assert "knows" in other.inv(*verb, "--on", "compose", check=False).err
+        assert "set up from another checkout" in other.inv(*verb, "--on", "compose", check=False).err
     assert ids(installed) == before
     (command,) = re.findall(r"hint: (cp .*)", refused.err)
     run(["sh", "-c", f"cd {tmp_path} && {command}"], seconds=30)

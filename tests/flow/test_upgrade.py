@@ -130,7 +130,7 @@ def test_a_release_that_cannot_start_is_named_with_what_is_lost(late: Checkout) 
     late.host.run(f"rm {PINS} && {INSTALL} rabbitmq-server", seconds=600, check=False)
     assert version(late.host) == NEW
     refused = late.inv("up", check=False, seconds=200)
-    assert refused.rc == 1 and "cannot open the data of 3.10.8" in refused.text
+    assert refused.rc == 1 and "cannot open the existing data of 3.10.8" in refused.text
     assert "hint: ./inv rebuild --without-export" in refused.text
     asked = late.inv("rebuild", "--yes", check=False, seconds=600)
     assert asked.rc == 1
