@@ -19,7 +19,7 @@ OF_SHELL = re.compile(
     r"(\w*_)?PATH|HOME|USER(NAME)?|LOGNAME|HOSTNAME|SHELL|PWD|TERM\w*|COLORTERM|COLUMNS|LINES|LANG\w*|LC_\w+"
     r"|TZ|TE?MP(DIR)?|(NO|FORCE)_COLOR|XDG_\w+|PYTHON\w+|VIRTUAL_ENV\w*|SSL_\w+|\w+_CA_BUNDLE|(?i:\w+_proxy)|_"
 )
-SHELL = PurePosixPath("your shell")
+SHELL, VIRTUALENV = PurePosixPath("your shell"), PurePosixPath("your virtualenv")
 
 
 @dataclass(frozen=True)
@@ -35,8 +35,8 @@ class Observation:
 
     @property
     def python(self) -> Stated:
-        """The version of the Python that works."""
-        return Stated(self.uses.python, PurePosixPath(self.venv))
+        """The version of the Python that works, without its path: the settings go into git."""
+        return Stated(self.uses.python, VIRTUALENV)
 
     def further_modules(
         self, files: SourceFiles, known: Sequence[PurePosixPath], django_settings: Stated | None

@@ -23,6 +23,7 @@ def test_a_plain_project_lacks_nothing_and_gets_the_python_that_works(here: Mach
     shop = project(here)
     assert needs(here, shop) == []
     assert yaml.safe_load((shop / SETTINGS).read_text())["stack_app_python"] == PYTHON
+    assert ".venv" not in (shop / SETTINGS).read_text()
     said = screen(capsys)
     assert "importing `tasks" in said and f"1 module with Python {PYTHON}" in said and "edit" not in said
 
