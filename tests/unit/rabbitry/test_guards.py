@@ -232,6 +232,8 @@ def early(world):
     found = found_environment.begin(world.folder, OF_DEV, is_agreed=True)
     found_model.write(found)
     world.patch.setattr(found_environment, "project_around", lambda: found.folder)
+    # On a Mac, deleting a folder starts `ps`.
+    world.patch.setattr(found_environment, "forget", lambda *_: None)
     world.patch.setattr(command, "find", lambda *_, **__: sys.exit())
     world.patch.setattr("rabbitry.commands.setup.first_start._prepare", lambda _: None)
     return world.run()

@@ -302,6 +302,7 @@ def test_a_file_of_another_account_stays_if_the_application_can_write_it(data: P
 @pytest.mark.as_linux
 def test_a_bind_mount_is_not_entered(data: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (data / "aof/1.rdb").chmod(0o666)
+    monkeypatch.setattr(permission_walk, "mounts", lambda _: [])
     assert walk(data)
     monkeypatch.setattr(permission_walk, "mounts", lambda _: [data / "aof"])
     assert walk(data) == []
