@@ -23,6 +23,8 @@ DRIVERS = {
     "postgresql": ("psycopg", "psycopg2", "psycopg2-binary", "asyncpg", "pg8000"),
     "mysql": ("mysqlclient", "pymysql", "aiomysql", "asyncmy", "mysql-connector-python", "mariadb"),
 }
+# {scheme: what the name of a driver contains, or of a package around one, such as flask-mysqldb}
+IN_PACKAGE_NAMES = {"postgresql": "psycopg|asyncpg|pg8000", "mysql": "mysql|asyncmy|mariadb"}
 SQLALCHEMY = {"sqlalchemy", "flask-sqlalchemy", "sqlmodel"}
 PORTS = {"postgresql": 5432, "mysql": 3306}
 ADDRESS = "stack_app_database_url"
@@ -60,7 +62,7 @@ def kind(
         if own := [variable for variable in variables if _part(variable) or _is_whole(variable, "")]:
             yield from ((KINDS, process.image) for process in deployments.processes if process.image)
             if not any("sqlite" in variable.default for variable in own):
-                yield {scheme: "|".join(names) for scheme, names in DRIVERS.items()}, packages
+                yield IN_PACKAGE_NAMES, packages
 
     found = (
         Stated(scheme, said.file)

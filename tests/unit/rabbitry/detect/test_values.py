@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
+from rabbitry.detect.project import read_project
 from tests.unit.shared.projects.inventories import (
     DATABASE,
     IMAGE,
@@ -267,3 +268,19 @@ DATABASES = {"default": {} if os.getenv("POSTGRES_HOST") is None else {"HOST": o
 """
     given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
     assert written(tmp_path, given)["stack_app_environment"].keys() == {"NAMES", "POSTGRES_HOST"}
+
+
+@pytest.mark.parametrize(
+    ("package", "kind"),
+    [
+        ("flask-mysqldb", "mysql"),
+        ("mariadb", "mysql"),
+        ("psycopg2", "postgresql"),
+        ("pytest-postgresql", None),
+    ],
+)
+def test_a_package_around_a_driver_shows_the_database_too(tmp_path, package, kind):
+    (tmp_path / "requirements.txt").write_text(f"celery\n{package}\n")
+    (tmp_path / "tasks.py").write_text('import celery, os\napp = celery.Celery()\nos.environ["DATABASE_URL"]')
+    found = read_project(tmp_path).database
+    assert (found and found.text) == kind
