@@ -43,7 +43,7 @@ from rabbitry.detect.needs import Evidence
 from rabbitry.detect.observed import Observation
 from rabbitry.detect.parsing.source_files import TOP, SourceFiles
 from rabbitry.detect.steps import Steps
-from rabbitry.detect.used_packages import Release
+from rabbitry.detect.used_packages import ReleasePackages
 from rabbitry.detect.values import Entry, Witnesses
 from rabbitry.detect.web import Site, Web
 from rabbitry.detect.workers import Worker
@@ -118,10 +118,8 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     installed.constraints = {
         os.path.relpath(file, layout.source): where for file, where in installed.constraints.items()
     }
-    project, listing = (
-        Project(root / layout.source, installed, files.unreadable),
-        listing_of(layout, installed),
-    )
+    project = Project(root / layout.source, installed, files.unreadable)
+    listing = listing_of(layout, installed)
     project.seen, works = seen, seen.python if seen else None
     # `up` finds a lock beside the source, and in a repository also above it.
     is_found = listing == packages.lock(files, home) and (
@@ -136,7 +134,7 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
     required = installed.required_names(files, home)
-    project.compiled = _release(project, layout).compiled()
+    project.compiled = _release_packages(project, layout).compiled()
     project.has_tables = bool(project.database and required & database.SQLALCHEMY)
     installed.system |= dict.fromkeys(packages.system(required, project.compiled), str(listing))
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
@@ -283,7 +281,7 @@ def _add_environment(
     _replace_dotenv_databases(project, layout, in_dotenv)
     if project.database:
         drivers = database.drivers(project.database.text, (one.value.text for one in project.environment))
-        lacking = _release(project, layout).add_one_of(drivers, str(project.database.file))
+        lacking = _release_packages(project, layout).add_one_of(drivers, str(project.database.file))
         project.unlisted = [*(need for need in project.unlisted if need["name"] not in drivers), *lacking]
     opened = {stated.file for stated in in_dotenv.values()}
     project.environment = values.with_sent_values(
@@ -310,8 +308,8 @@ def _add_environment(
         project.others["stack_broker"] = Stated("redis", with_redis[0])
 
 
-def _release(project: Project, layout: Layout) -> Release:
-    return Release(
+def _release_packages(project: Project, layout: Layout) -> ReleasePackages:
+    return ReleasePackages(
         layout.files, layout.home, project.installation, project.seen.uses if project.seen else Uses()
     )
 
@@ -320,7 +318,7 @@ def _add_evidence(
     project: Project, layout: Layout, loaded: Sequence[PurePosixPath], defaults: Mapping[str, str]
 ) -> None:
     """Record in `project` what shows its needs, and choose the groups and extras that the import has used."""
-    files, release, image = layout.files, _release(project, layout), image_of(layout)
+    files, release, image = layout.files, _release_packages(project, layout), image_of(layout)
     copied = dockerfile.copied_programs(files, image.image.file) if image and image.image else {}
     project.unlisted = release.add_used(loaded)
     project.evidence = Evidence(files, layout.source, loaded, release.uses, copied, defaults)
@@ -328,7 +326,7 @@ def _add_evidence(
 
 def _driver(project: Project, layout: Layout, scheme: str) -> str:
     """The driver to name in the URL of a database, for which a group or an extra may be chosen."""
-    release = _release(project, layout)
+    release = _release_packages(project, layout)
     if scheme:
         release.add_one_of(database.DRIVERS[scheme], "")
     listing = layout.files.decoded(listing_of(layout, project.installation))

@@ -35,7 +35,7 @@ class Use(enum.IntEnum):
 
 
 @dataclass(frozen=True)
-class Release:
+class ReleasePackages:
     """The packages of a release: those that `installed` chooses in the folder `home`, and what they require.
 
     `uses` has the packages of the working environment, and is empty where only the `files` could be read.
