@@ -25,8 +25,8 @@ def time_of(text: str) -> float | None:
             day, clock, zone = found.groups()
             try:
                 moment = datetime.strptime(f"{day} {clock}", form)
-            except ValueError:
+                zone = datetime.strptime(zone.replace("Z", "+0000"), "%z").tzinfo if zone else None
+                return moment.replace(tzinfo=zone).timestamp()
+            except (ValueError, OverflowError):
                 return None
-            zone = datetime.strptime(zone.replace("Z", "+0000"), "%z").tzinfo if zone else None
-            return moment.replace(tzinfo=zone).timestamp()
     return None

@@ -105,3 +105,9 @@ def test_the_first_and_the_last_exception_of_a_chain_are_shown_in_about_eight_li
     assert (
         {own, "PermissionError: denied"} < {*error} and error[-1].startswith("ValueError") and len(error) <= 8
     )
+
+
+@pytest.mark.parametrize("date", ["0001-01-01 00:00:00", "2027-01-04T10:00:00+25:00"])
+def test_a_date_that_cannot_be_a_log_time_is_only_text(date):
+    line = f"ValueError: {date} is not valid"
+    assert own_error([STARTING, line, *FAILED]) == [line]
