@@ -16,6 +16,7 @@ from rabbitry import report
 from rabbitry.ansible import run_log
 from rabbitry.connections import connect
 from rabbitry.doctor.collect import StackEvidence
+from rabbitry.installation import PRODUCT
 from rabbitry.report import Progress
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -95,10 +96,12 @@ def plan(entry: Entry, found: Sequence[Finding], collected: StackEvidence) -> Se
 
 
 def _asks_for_start(entry: Entry, finding: Finding, host: Evidence, service: str) -> bool:
-    """Whether a service should run: the finding's own, or those of all hosts if it is about none of them."""
+    """Whether a service should run: the finding's own, or those of all hosts if it is about none of them or
+    the fix has a playbook, which changes what they all use.
+    """
     if not entry.starts or not service.startswith(entry.starts):
         return False
-    is_named = finding.service.startswith(entry.starts) and not entry.fixed_by
+    is_named = finding.service.startswith(entry.starts) and not (PRODUCT / f"{entry.playbook}.yml").exists()
     return (finding.host, finding.service) == (host.host, service) or not is_named
 
 

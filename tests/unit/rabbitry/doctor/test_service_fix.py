@@ -19,7 +19,7 @@ from tests.unit.shared.evidence.typed import app_evidence
 from tests.unit.shared.stack import cluster_document
 
 BROKER, REDIS, SENTINEL = "rabbitmq-server", "redis-server", "redis-sentinel"
-WORKER, MATH = "stack-worker-default", "stack-worker-math"
+WORKER, MATH, BEAT = "stack-worker-default", "stack-worker-math", "stack-beat"
 EDITED = {"owner": "redis", "kind": "file", "name": "/etc/redis/redis.conf", "why": "redis.conf was edited"}
 
 
@@ -86,6 +86,12 @@ def test_only_the_findings_service_is_started():
 def test_a_finding_about_the_cluster_starts_the_sentinels_of_other_hosts():
     hosts = host(), host("web2", redis_sentinel="stopped"), host("web3", redis_sentinel="resting")
     assert steps("redis/sentinel_quorum", *hosts) == [("web2", SENTINEL, False)]
+
+
+def test_the_beats_of_all_hosts_are_started_although_the_brokers_host_reports_them():
+    stopped = {"pulse": {"services": {BEAT: {"running": False, "state": "stopped", "frozen": False}}}}
+    hosts = host(), *(app_evidence(name, 1000.0, stopped) for name in ("web2", "web3"))
+    assert steps("beat/none_active", *hosts, service=BEAT) == [("web2", BEAT, False), ("web3", BEAT, False)]
 
 
 def test_only_the_workers_of_a_queue_are_restarted_and_the_preview_says_why():
