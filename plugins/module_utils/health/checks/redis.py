@@ -202,6 +202,7 @@ def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
     return Finding(
         f"Redis may evict results: maxmemory-policy is `{policy}`, not `noeviction`",
         (f"evicted_keys:{evicted}", f"maxmemory:{evidence.redis.maxmemory}"),
+        service=REDIS,
     )
 
 
@@ -239,6 +240,7 @@ def password_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     return Finding(
         "Redis accepts clients without a password",
         ("ACL GETUSER default: nopass", f"bind {bind}, protected-mode {mode}"),
+        service=REDIS,
     )
 
 

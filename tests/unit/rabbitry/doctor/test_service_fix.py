@@ -6,6 +6,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import redis
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
 
 from rabbitry import report
@@ -63,6 +64,17 @@ def test_a_difference_of_another_service_or_an_unasked_broker_starts_no_run():
 def test_a_setting_of_a_working_redis_is_put_back_without_a_restart(slug):
     planned = remedy(slug, host(drift=[{**EDITED, "kind": "settings"}]))
     assert [run.playbook for run in planned.runs] == ["site"] and not planned.services.steps
+
+
+@pytest.mark.parametrize("check", [redis.eviction, redis.password_missing])
+def test_the_fix_of_one_redis_leaves_those_of_other_hosts_alone(check):
+    changed = [{**EDITED, "kind": "settings"}]
+    answer = {"open": True, "info": {}, "settings": {"maxmemory-policy": "allkeys-lru"}}
+    seen = app_evidence("web1", 1000.0, {"redis": answer, "facts": {"drift": changed}})
+    found = check(Stack.from_data(cluster_document.document()), seen)
+    hosts = host(drift=changed), host("web2", drift=[EDITED]), host("web3", redis_server="stopped")
+    planned = remedy(f"redis/{check.__name__}", *hosts, service=found.service)
+    assert [run.extra["rabbitry_only"] for run in planned.runs] == ["web1"] and not planned.services.steps
 
 
 def test_no_problem_restarts_a_working_server_but_a_replica_without_its_master():
