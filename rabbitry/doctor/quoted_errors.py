@@ -11,6 +11,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import
 
 # The beginnings of the line that a finding gets.
 SURE, GUESSED = "a known error: ", "perhaps a known error: "
+# An overdue entry keeps its error until its next run, whereas an outage that lasts has a finding of its own.
+OVERDUE, OUTAGES = "beat/entry_overdue", ("celery/connection_refused", "redis/server_down")
 
 
 def with_known_error(finding: Finding) -> Finding:
@@ -35,7 +37,7 @@ def with_known_error(finding: Finding) -> Finding:
         # Its own symptoms would hide weaker ones.
         known = {slug: entry for slug, entry in known.items() if slug != own}
     match = next(iter(rank("\n".join(quoted), known)), None)
-    if not match or match.entry.slug == own:
+    if not match or match.entry.slug == own or (own == OVERDUE and match.entry.slug in OUTAGES):
         return finding
     entry = match.entry
     if not is_unknown and (not match.is_sure or entry.slug in problems_caused_by(own, known)):

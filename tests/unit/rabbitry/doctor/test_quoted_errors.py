@@ -22,6 +22,7 @@ FAILING = Finding(
     "the task `a` failed in 8 of its last 8 runs", own=True, slug="celery/task_failing", command="x"
 )
 DOWN = Finding("stack-beat is crashing", service="stack-beat", slug="beat/down", command="x")
+OVERDUE = Finding("the entry `a` is overdue: beat could not send it", slug="beat/entry_overdue", command="x")
 
 
 def screens(fault):
@@ -58,6 +59,10 @@ def test_no_symptom_of_any_problem_is_called_unknown():
         (FAILING, NOT_JSON, "celery/not_json"),
         (DOWN, "ModuleNotFoundError: No module named 'celery'", "python/celery_missing"),
         (FAILING, "ValueError: no such customer", ""),
+        (OVERDUE, NOT_JSON, "celery/not_json"),
+        # Beat has recorded it during an outage that is over.
+        (OVERDUE, "OperationalError: [Errno 111] Connection refused", ""),
+        (OVERDUE, "ConnectionError: Error 111 connecting to 127.0.0.1:6379. Connection refused.", ""),
         # It is only a guess, its own symptom, or from before a user's stop.
         (DOWN, "beat: EOFError: Ran out of input", ""),
         (replace(DOWN, slug="redis/file_owner"), "Can't open the log file: Permission denied", ""),
