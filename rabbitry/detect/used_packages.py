@@ -19,8 +19,9 @@ from rabbitry.detect import packages
 from rabbitry.detect.installation import Installation
 from rabbitry.detect.parsing.source_files import SourceFiles, is_main
 
-# A condition that no server meets.
-FOR_DEVELOPMENT = re.compile(r"(?!.*\bnot\b).*(DEBUG|\bdebug|TESTING|TYPE_CHECKING).*")
+# A switch that is off on a server, and the values that say so.
+FOR_DEVELOPMENT = re.compile(r"DEBUG|\bdebug|TESTING|TYPE_CHECKING")
+OFF = ("", "0", "false", "no", "none", "off")
 # What runs the code in it only sometimes.
 BRANCHES = (ast.If, ast.IfExp, ast.Match, ast.FunctionDef, ast.AsyncFunctionDef)
 
@@ -108,10 +109,29 @@ def _modules(node: ast.AST, named: Set[str], use: Use) -> Iterator[tuple[str, in
             yield text, node.lineno, use
         case ast.Try(_, [_, *_]) | ast.With():
             use = Use.TRIED
-        case ast.If(test, _, otherwise) if is_main(node) or FOR_DEVELOPMENT.fullmatch(ast.unparse(test)):
+        case ast.If(test, _, otherwise) if is_main(node) or _on_server(test) is False:
             children = otherwise
+        case ast.If(test, body) if _on_server(test):
+            children = body
     for child in children:
         yield from _modules(child, named, max(use, Use.SOMETIMES) if isinstance(node, BRANCHES) else use)
+
+
+def _on_server(test: ast.expr) -> bool | None:
+    """Whether a condition holds where the switches for development are off; None if they do not decide it."""
+    if not FOR_DEVELOPMENT.search(ast.unparse(test)):
+        return None
+    match test:
+        case ast.UnaryOp(ast.Not(), operand):
+            return None if (holds := _on_server(operand)) is None else not holds
+        case ast.BoolOp(operator, operands):
+            deciding, results = isinstance(operator, ast.Or), {*map(_on_server, operands)}
+            return deciding if deciding in results else None if None in results else not deciding
+        case ast.Compare(left, [comparison, *_], [right, *_]):
+            sides = (left, right, *getattr(right, "elts", ()))
+            is_off = any(isinstance(one, ast.Constant) and str(one.value).lower() in OFF for one in sides)
+            return is_off != isinstance(comparison, ast.NotEq | ast.IsNot | ast.NotIn | ast.Gt)
+    return False
 
 
 def _with_requirements(names: Iterable[str], requires: Mapping[str, Sequence[str]]) -> set[str]:

@@ -63,6 +63,33 @@ def test_a_package_that_only_the_virtualenv_has(here: Machine, code, files, foun
 
 
 @pytest.mark.parametrize(
+    ("condition", "taken"),
+    [
+        ("DEBUG is False", "if"),
+        ("DEBUG == False", "if"),
+        ("False == DEBUG", "if"),
+        ("DEBUG is not True", "if"),
+        ("not DEBUG", "if"),
+        ('os.getenv("DEBUG") != "True"', "if"),
+        ('os.getenv("DEBUG", "0") in ("0", "false")', "if"),
+        ("DEBUG is True", "else"),
+        ("DEBUG is not False", "else"),
+        ("DEBUG and not os.name", "else"),
+        ('os.getenv("LEVEL") == "DEBUG"', "else"),
+        ('"DEBUG" in os.environ', "else"),
+        ("DEBUG or os.name", "if else"),
+        ("not DEBUG and os.name", "if else"),
+    ],
+)
+def test_only_the_branch_for_development_is_left_out(here: Machine, condition: str, taken: str) -> None:
+    code = f"DEBUG = True\nif {condition}:\n    import of_if\nelse:\n    import of_else\n"
+    shop = project(here, code)
+    install(shop, "of_if")
+    install(shop, "of_else")
+    assert lacking(here, shop) == [f"of-{branch}?" for branch in taken.split()]
+
+
+@pytest.mark.parametrize(
     ("scheme", "listed", "extras", "found"),
     [
         ("postgresql+psycopg", "", None, ["psycopg"]),
