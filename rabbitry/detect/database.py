@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from pathlib import PurePosixPath
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import dotenv_databases
 
 from rabbitry.detect import stack_values
@@ -21,8 +22,13 @@ TITLES = {"postgresql": "PostgreSQL", "mysql": "MySQL"}
 # {scheme: the packages of its drivers, the usual one first}
 DRIVERS = {
     "postgresql": ("psycopg", "psycopg2", "psycopg2-binary", "asyncpg", "pg8000"),
-    "mysql": ("mysqlclient", "pymysql", "aiomysql", "asyncmy", "mysql-connector-python", "mariadb"),
+    "mysql": (
+        *("mysqlclient", "pymysql", "aiomysql", "asyncmy"),
+        *("mysql-connector-python", "mysql-connector", "mariadb"),
+    ),
 }
+# {driver: its module, if that has another name}
+MODULES = {"mysqlclient": "MySQLdb", "mysql-connector-python": "mysql"}
 # {scheme: what the name of a driver contains, or of a package around one, such as flask-mysqldb}
 IN_PACKAGE_NAMES = {"postgresql": "psycopg|asyncpg|pg8000", "mysql": "mysql|asyncmy|mariadb"}
 SQLALCHEMY = {"sqlalchemy", "flask-sqlalchemy", "sqlmodel"}
@@ -100,13 +106,17 @@ def driver(scheme: str, packages: Set[str], listing: str) -> str:
     return "psycopg2" if has_old_driver and "psycopg" not in packages else ""
 
 
-def drivers(scheme: str, values: Iterable[str]) -> Sequence[str]:
-    """The packages of which one is needed for the database `scheme`, whose URL is among the `values`."""
+def drivers(scheme: str, values: Iterable[str], provided: Mapping[str, Sequence[str]]) -> Sequence[str]:
+    """The packages of which one is needed for the database `scheme`, whose URL is among the `values`.
+
+    `provided` has the installed packages by their modules; each with the module of a driver will do too.
+    """
     named = re.findall(
         r"(?:postgresql|mysql|mariadb)\+(\w+)", " ".join(one for one in values if ADDRESS in one)
     )
-    own = [name for name in DRIVERS[scheme] if name.removesuffix("-binary") in named]
-    return own or DRIVERS[scheme]
+    own = [name for name in DRIVERS[scheme] if re.sub(r"-(binary|python)?", "", name) in named]
+    known = own or DRIVERS[scheme]
+    return [*known, *(normalised(one) for name in known for one in provided.get(MODULES.get(name, name), ()))]
 
 
 def value(variable: Variable, scheme: str, example: str, driver: str = "") -> str | None:

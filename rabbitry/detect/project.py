@@ -280,8 +280,9 @@ def _add_environment(
     project.environment = [*values.entries(variables, witnesses)]
     _replace_dotenv_databases(project, layout, in_dotenv)
     if project.database:
-        drivers = database.drivers(project.database.text, (one.value.text for one in project.environment))
-        lacking = _release_packages(project, layout).add_one_of(drivers, str(project.database.file))
+        release, texts = _release_packages(project, layout), (one.value.text for one in project.environment)
+        drivers = database.drivers(project.database.text, texts, release.uses.provided)
+        lacking = release.add_one_of(drivers, str(project.database.file))
         project.unlisted = [*(need for need in project.unlisted if need["name"] not in drivers), *lacking]
     opened = {stated.file for stated in in_dotenv.values()}
     project.environment = values.with_sent_values(
@@ -328,7 +329,7 @@ def _driver(project: Project, layout: Layout, scheme: str) -> str:
     """The driver to name in the URL of a database, for which a group or an extra may be chosen."""
     release = _release_packages(project, layout)
     if scheme:
-        release.add_one_of(database.DRIVERS[scheme], "")
+        release.add_one_of(database.drivers(scheme, (), release.uses.provided), "")
     listing = layout.files.decoded(listing_of(layout, project.installation))
     return database.driver(scheme, release.brought(), listing)
 

@@ -18,12 +18,12 @@ PYPROJECT = '[project]\nname = "shop"\ndependencies = ["celery"]\n'
 URL = 'URL = os.environ["DATABASE_URL"]\n'
 
 
-def install(shop: Path, name: str) -> None:
+def install(shop: Path, name: str, package: str = "") -> None:
     packages = shop / f".venv/lib/python{PYTHON}/site-packages"
     files = {f"{name}/__init__.py": "", f"{name}/middleware.py": ""}
     files |= {
         f"{name}-1.dist-info/RECORD": "".join(f"{file},,\n" for file in files),
-        f"{name}-1.dist-info/METADATA": f"Name: {name}\nVersion: 1\n",
+        f"{name}-1.dist-info/METADATA": f"Name: {package or name}\nVersion: 1\n",
     }
     for file, text in files.items():
         (packages / file).parent.mkdir(exist_ok=True)
@@ -103,6 +103,24 @@ def test_the_driver_of_the_database_is_installed(here: Machine, scheme, listed, 
     shop = project(here, URL, {**files, ".env": f"DATABASE_URL={scheme}://db/shop\n"})
     (shop / "requirements.txt").unlink()
     assert (lacking(here, shop), settings(shop).get("stack_app_extras")) == (found, extras)
+
+
+@pytest.mark.parametrize(
+    ("scheme", "listed", "module", "found"),
+    [
+        ("mysql", "mysql-connector", "mysql", []),
+        ("mysql+mysqlconnector", "mysql-connector-python-rf", "mysql", []),
+        ("mysql", "mysql-python", "MySQLdb", []),
+        ("mysql", "django-mysql", "django_mysql", ["mysqlclient"]),
+        ("mysql+pymysql", "mysql-connector", "mysql", ["pymysql"]),
+        ("mysql+mysqlconnector", "pymysql", "pymysql", ["mysql-connector-python"]),
+    ],
+)
+def test_a_package_with_the_module_of_a_driver_is_one(here: Machine, scheme, listed, module, found) -> None:
+    files = dict.fromkeys((".env", ".env.example"), f"DATABASE_URL={scheme}://db/shop")
+    shop = project(here, URL, {**files, "requirements.txt": f"celery\n{listed}\n"})
+    install(shop, module, listed)
+    assert lacking(here, shop) == found
 
 
 def test_a_listed_driver_is_enough(here: Machine) -> None:
