@@ -41,13 +41,16 @@ class Installation:
         file = PurePosixPath(self.requirements.text) if self.requirements else None
         return packages.required_names(files, home, file, self.groups, self.extras) or {*self.working}
 
-    def add(self, files: SourceFiles, home: PurePosixPath, package: str) -> None:
-        """Select the dependency group or extra with `package`, if the project in folder `home` lacks it."""
+    def add(self, files: SourceFiles, home: PurePosixPath, package: str, *, is_guess: bool = False) -> None:
+        """Select the dependency group or extra with `package`, if the project in folder `home` lacks it.
+
+        If it `is_guess` that the package is needed, none for development is selected.
+        """
         if package in self.required_names(files, home) or self.requirements or packages.is_plain(files, home):
             return
         for chosen, offered in ((self.groups, packages.groups), (self.extras, packages.extras)):
             having = [name for name, names in offered(files, home).items() if package in names]
-            if having:
+            if having := [name for name in having if not is_guess or stage_of(name) != Stage.DEVELOPMENT]:
                 chosen[min(having, key=stage_of)] = home / "pyproject.toml"
                 return
 

@@ -91,7 +91,8 @@ class ReleasePackages:
         names = sorted(names, key=lambda name: name not in working)
         for name in names:
             if self.brought().isdisjoint(names):
-                self.installed.add(self.files, self.home, name)
+                # The files alone do not show that a listed package requires one of them.
+                self.installed.add(self.files, self.home, name, is_guess=not working)
         brought = self.brought()
         is_lacking = working and "celery" in brought and brought.isdisjoint(names)
         return [{"kind": "package", "name": names[0], "at": at}] if is_lacking else []

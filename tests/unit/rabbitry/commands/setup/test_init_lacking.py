@@ -123,6 +123,19 @@ def test_a_package_with_the_module_of_a_driver_is_one(here: Machine, scheme, lis
     assert lacking(here, shop) == found
 
 
+@pytest.mark.parametrize(
+    ("group", "venv", "groups"),
+    [("dev", False, None), ("database", False, ["database"]), ("dev", True, ["dev"])],
+)
+def test_only_the_import_can_show_that_a_server_needs_a_driver_for_development(here, group, venv, groups):
+    # The files do not tell what flask-mysqldb requires.
+    listing = PYPROJECT.replace('"celery"', '"celery", "flask-mysqldb"')
+    files = {"pyproject.toml": f'{listing}[dependency-groups]\n{group} = ["pymysql"]\n'}
+    shop = project(here, URL, {**files, ".env": "DATABASE_URL=mysql://db/shop"}, venv=venv)
+    (shop / "requirements.txt").unlink()
+    assert (lacking(here, shop), settings(shop).get("stack_app_groups")) == ([], groups)
+
+
 def test_a_listed_driver_is_enough(here: Machine) -> None:
     files = {
         "requirements.txt": "celery\npsycopg2-binary\n",
