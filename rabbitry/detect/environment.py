@@ -19,6 +19,10 @@ READING = re.compile(
     rb"environ|getenv|\bEnv\b|\benv\b|env\w*\(|onfig[(.]|decouple|dj_database_url|Settings\)"
 )
 DOTENV = re.compile(rb"load_dotenv|dotenv_values|read_env|env_file|decouple")
+# A reader of the project's own names the file, and then sets variables whose names are not in the code.
+OWN_READER = re.compile(
+    rb"""(?s)["'/]\.env["'].{,600}environ(\.(setdefault|update)\([^"'\s]|\[\w[^]]*\] *= )"""
+)
 # Functions that fail when they are given None.
 STRICT = {"int", "float", "len", "Path", "strtobool", "json.loads", "os.path.join", "create_engine"}
 STRICT |= {"create_async_engine", "dj_database_url.parse"}
@@ -72,8 +76,8 @@ def variables(files: SourceFiles, names: Sequence[PurePosixPath]) -> list[Variab
 
 
 def in_dotenv(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, Stated]:
-    """{variable: value} from the `.env` files that one of the Python files `names` loads by a library."""
-    loaders = (name for name in names if DOTENV.search(files.text(name)))
+    """{variable: value} from the `.env` files that any of the Python files at the paths `names` loads."""
+    loaders = (name for name in names if DOTENV.search(text := files.text(name)) or OWN_READER.search(text))
     paths = {folder / ".env" for name in loaders for folder in name.parents}
     pairs = (pair for path in sorted(paths) for pair in dotenv.read(files, path).items())
     return {name: stated for name, stated in pairs if stated.text}

@@ -25,8 +25,11 @@ def test_a_value_of_an_unloaded_dotenv_is_asked_for_until_it_is_given(tmp_path, 
     assert not [*open_variables.warnings(path, {"LATE", "RELAY"})]
 
 
-def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path):
-    code = f"load_dotenv()\n{READS}{JOBS['jobs/base.py']}"
+@pytest.mark.parametrize(
+    "loads", ["load_dotenv()", 'for a in open(".env"): os.environ.setdefault(*a.split("="))']
+)
+def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
+    code = f"{loads}\n{READS}{JOBS['jobs/base.py']}"
     given = {**PINNED, "compose.yml": COMPOSE, ".env": "RELAY=a\nTZ=b", "jobs/base.py": code}
     (account,) = said(tmp_path, given, "differs")
     assert "stack_app_run_as" in account and not said(tmp_path, given, "edit")
