@@ -47,7 +47,9 @@ def procfile_lines(files: SourceFiles, file: PurePosixPath) -> list[tuple[Stated
 def services(files: SourceFiles) -> Iterator[Process]:
     """The services of systemd and the programs of supervisord; those in one folder run together."""
     names = sorted(name for name in files.names if name.suffix in (".service", ".conf", ".ini"))
-    for file in (name for name in names if not name.parent.name.endswith(".service.d")):
+    # A drop-in whose unit is only on the server stands for that unit.
+    of_units = {f"{name}.d" for name in names if name.suffix == ".service"}
+    for file in (name for name in names if str(name.parent) not in of_units):
         sections = _sections(files, file)
         shared = [one for one in sections.get("supervisord", ()) if one[1].endswith(" environment")]
         drop_ins = (_sections(files, name) for name in names if str(name.parent) == f"{file}.d")

@@ -179,3 +179,10 @@ def test_a_drop_in_is_part_of_its_unit(tmp_path, added, where):
     project = read_project(tmp_path)
     assert [(one.text, one.where) for one in project.modules] == [("jobs.all", where)]
     assert not [stated for kind, stated in project.left_out if kind.name == "PROCESS"]
+
+
+def test_a_drop_in_without_its_unit_is_a_service(tmp_path):
+    drop_in = "[Service]\nExecStart=\nExecStart=celery -A jobs.all worker -Q mail\n"
+    laid(tmp_path, {**JOBS, "jobs.service.d/own.conf": drop_in})
+    project = read_project(tmp_path)
+    assert [(one.text, one.where) for one in project.modules] == [("jobs.all", "jobs.service.d/own.conf:3")]
