@@ -161,8 +161,10 @@ class _Attempt:
         findings = programs.check(self.environment, self.stack, self.progress, is_excused=is_excused)
         for finding in (one for one in findings if not one.blind and is_excused((one.host, one.subject))):
             before = ", as it did before" if (finding.host, finding.subject) in self.failed_before else ""
-            result.doubts.append(f"`{finding.subject}` keeps failing{before}")
-            self.notes = [note for note in self.notes if note.subject != finding.subject]
+            # A page that fails refutes no release, so it needs no excuse.
+            if before or finding.slug != programs.PAGE:
+                result.doubts.append(f"`{finding.subject}` keeps failing{before}")
+                self.notes = [note for note in self.notes if note.subject != finding.subject]
         return findings
 
     def keep_release(self) -> None:

@@ -65,3 +65,16 @@ def test_a_failing_program_is_blamed_on_the_release_only_if_it_worked_before(
         deploy.deploy(environment, despite_failures=despite_failures)
     assert site.release("web1") == ("b" if stays else "a")
     assert ("not proven: `bot` keeps failing" in capsys.readouterr().out) is stays
+
+
+@pytest.mark.parametrize("despite_failures", [False, True])
+@pytest.mark.parametrize("failed_before", [[], ["web"]])
+def test_a_failing_page_is_only_a_warning_unless_its_program_failed_before(
+    environment, site, monkeypatch, capsys, despite_failures, failed_before
+):
+    page = Finding("/ answers 500", slug=programs.PAGE, host="web1", subject="web")
+    monkeypatch.setattr(programs, "check", lambda *_, **__: [page])
+    site.failed_before = {"web1": failed_before}
+    deploy.deploy(environment, despite_failures=despite_failures)
+    said = capsys.readouterr().out
+    assert "/ answers 500" in said and ("not proven" in said) is bool(failed_before)
