@@ -53,9 +53,10 @@ if context and 0 < (context.obj.app.pool.limit or 0) < {CONNECTIONS}:
     pools.set_limit({CONNECTIONS})
 """
 # Flower 2.2 indexes a task for searches at each of its events. Any other kind of index is left as it is.
+# Each global name of this code can collide with an option: Flower 1 has one called `inspect`.
 LATE_INDEX = '''
-import inspect
 from contextlib import suppress
+from inspect import signature
 
 with suppress(ImportError, AttributeError):
     import flower.events
@@ -81,8 +82,8 @@ with suppress(ImportError, AttributeError):
             return getattr(self.index, name)
 
     if all(
-        inspect.signature(getattr(Index, name)).parameters.keys()
-        == inspect.signature(getattr(LateIndex, name)).parameters.keys()
+        signature(getattr(Index, name)).parameters.keys()
+        == signature(getattr(LateIndex, name)).parameters.keys()
         for name in ("upsert", "remove")
     ):
         flower.events.TaskSearchEngine = LateIndex

@@ -174,6 +174,11 @@ def test_a_flower_with_another_index_or_none_is_left_as_it_is(monkeypatch, membe
     assert vars(flower_with(monkeypatch, **members)) == members
 
 
+def test_the_code_leaves_no_name_that_an_older_flower_takes_for_its_option():
+    """Tornado refuses a module as the value of Flower 1's switch `inspect`."""
+    assert "inspect" not in options(flower_config(1, "h", "u", "p"))
+
+
 ASKS_WORKERS = """
 import click, types
 from celery import Celery
