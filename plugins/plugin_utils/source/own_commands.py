@@ -5,6 +5,7 @@ from __future__ import annotations
 import configparser
 import hashlib
 import io
+import re
 import zipfile
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
@@ -23,8 +24,11 @@ from .project_folder import ProjectFolder
 NAME = "rabbitry-project-commands"
 STEM = f"{NAME.replace('-', '_')}-0"
 COMMANDS = "console_scripts"
-# The stack's services start with these programs.
-RESERVED = ("celery", "python")
+PROGRAMS = (COMMANDS, "gui_scripts")
+# The stack's services start with `celery` and `python`, and uv refuses a path or the name of any Python.
+RESERVED = re.compile(r"celery|(?:pythonw?|pypy|graalpy)[\d.]*t?|.*/.*")
+# uv refuses the whole wheel for a program with another target.
+FUNCTION = re.compile(r"[\w.-]+\s*:\s*[\w.-]+(?:\s*\[[^]]+\])?")
 
 
 def added(packages: Packages, root: Path, names: Sequence[str], tools: Tools) -> Packages:
@@ -36,7 +40,8 @@ def added(packages: Packages, root: Path, names: Sequence[str], tools: Tools) ->
     own = normalised(str((found.contents.document.get("project") or {}).get("name") or ""))
     groups: dict[str, str] = {}
     for group, name, target in sorted(set(_declared(found))):
-        if project.has_below(names, target) and not (group == COMMANDS and name in RESERVED):
+        is_usable = group not in PROGRAMS or (FUNCTION.fullmatch(target) and not RESERVED.fullmatch(name))
+        if is_usable and project.has_below(names, target):
             groups[group] = f"{groups.get(group, '')}{name} = {target}\n"
     if not groups or (own and own in {line.name for line in lines(listed)}):
         return packages
