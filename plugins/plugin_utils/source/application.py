@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ...module_utils.masking import without_logins
+from ...module_utils.masking import without_logins, without_password
 from ...module_utils.releases import archive
 from ...module_utils.releases.manifest import Manifest
 from ...module_utils.releases.origin import Origin, git_state, origin_of
@@ -158,7 +158,7 @@ class _Resolved(Application):
     def resolve(self) -> None:
         """Fetch and read the source, and set all fields. Problems are added to `faults`, not raised."""
         decisions, names = self.decisions, self.decisions.names
-        self.shown = without_logins(decisions.source)
+        self.shown = without_logins(without_password(decisions.source))
         try:
             source = location.parse(decisions.source) if decisions.source else None
             self.shown = source.shown if source else str(decisions.sample)
