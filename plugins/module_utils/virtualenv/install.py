@@ -54,7 +54,8 @@ class PackageInstaller:
         own_lines = requirements.lines(own)
         self._sync(own_lines)
         installed = set(requirements.installed(self.path))
-        if not installed and (skipped := next((line for line in own_lines if line.name), None)):
+        listed = (line for line in own_lines if line.name not in ("", requirements.OWN_COMMANDS))
+        if installed <= {requirements.OWN_COMMANDS} and (skipped := next(listed, None)):
             raise DeploymentError(
                 "no package in the application's lock file applies to this Python and system: for example, "
                 f"`{skipped.name}` is only for `{skipped.marker}`",

@@ -18,6 +18,8 @@ CONSTRAINTS = ("-c", "--constraint")
 
 # Package files from the controller are named `${RABBITRY_FILES}/…`; uv replaces the variable itself.
 SENT = "RABBITRY_FILES"
+# The package with a copied project's entry points, which Rabbitry adds to the project's own.
+OWN_COMMANDS = "rabbitry-project-commands"
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from ...module_utils import files
-from ...module_utils.virtualenv.requirements import SENT, lines, normalised
+from ...module_utils.virtualenv.requirements import OWN_COMMANDS, SENT, lines, normalised
 from . import project, project_folder
 from .commands import Tools
 from .lock import Packages
@@ -21,7 +21,7 @@ from .project_folder import ProjectFolder
 
 # The package has no code, since the release is on Python's module search path. With a name and a version of
 # its own it satisfies no requirement, and a new version of the project needs no new virtual environment.
-NAME = "rabbitry-project-commands"
+NAME = OWN_COMMANDS
 STEM = f"{NAME.replace('-', '_')}-0"
 COMMANDS = "console_scripts"
 PROGRAMS = (COMMANDS, "gui_scripts")

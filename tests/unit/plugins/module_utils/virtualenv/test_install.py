@@ -170,9 +170,18 @@ def test_the_digest_depends_on_all_that_is_in_an_environment() -> None:
     assert Recipe(**base, package="one", install="/tmp/x.whl").digest == digests[2]
 
 
-def test_a_lock_for_another_python_is_not_skipped_in_silence(installer: PackageInstaller) -> None:
+@pytest.mark.parametrize("commands", ["", "rabbitry-project-commands @ file:///a.whl --hash=sha256:01\n"])
+def test_a_lock_for_another_python_is_not_skipped_in_silence(
+    installer: PackageInstaller, commands: str
+) -> None:
+    own = f'win==1 ; python_version >= "3.14" --hash=sha256:00\n{commands}'
     with pytest.raises(DeploymentError, match=r'no package .* `win` is only for `python_version >= "3.14"`'):
-        installer.install_own_lock('win==1 ; python_version >= "3.14" --hash=sha256:00\n', "", SET, "")
+        installer.install_own_lock(own, "", SET, "")
+
+
+def test_a_lock_with_only_the_project_s_commands_is_installed(installer: PackageInstaller) -> None:
+    installer.install_own_lock("rabbitry-project-commands @ file:///a.whl\n", "", SET, "")
+    assert "celery==5.7.0" in (installer.path / "lock.txt").read_text()
 
 
 def test_what_is_installed_is_compared_with_the_lock(installer: PackageInstaller) -> None:
