@@ -10,6 +10,7 @@ from urllib.parse import quote
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.masking import (
     masked,
+    secrets_of,
     without_logins,
     without_password,
 )
@@ -143,6 +144,8 @@ def test_no_other_file_has_a_list_of_the_names_of_secrets() -> None:
         ("amqp://app:p@ss/#?@h:5672/v", "amqp://app:***@h:5672/v", "amqp://***@h:5672/v"),
         ("redis://:sesame@h/0", "redis://:***@h/0", "redis://***@h/0"),
         ("https://ann@corp.org:sesame@h/simple", "https://ann@corp.org:***@h/simple", "https://***@h/simple"),
+        ("amqp://app:sesame.git@h//", "amqp://app:***@h//", "amqp://***@h//"),
+        ("https://a:x.git@h/a.git@v1", "https://a:***@h/a.git@v1", "https://***@h/a.git@v1"),
         ("https://token@h/a", "https://token@h/a", "https://***@h/a"),
         ("git+https://a:sesame@h/a.git@v1", "git+https://a:***@h/a.git@v1", "git+https://***@h/a.git@v1"),
         *(
@@ -159,3 +162,8 @@ def test_the_login_of_a_url_is_hidden(url: str, alone: str, in_a_text: str) -> N
 def test_a_url_that_stands_alone_may_have_any_character_in_its_login() -> None:
     assert without_password("amqp://o'b/x:open sesame@h//", "") == "amqp://o'b/x@h//"
     assert without_password("redis://:sesame@h/0", "") == "redis://h/0"
+
+
+@pytest.mark.parametrize("separator", ",;")
+def test_a_password_is_found_behind_a_url_without_one(separator: str) -> None:
+    assert "sesame" in secrets_of({"BROKERS": f"amqp://u@h:5672{separator}amqp://v:sesame@g"})
