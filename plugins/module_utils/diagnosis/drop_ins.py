@@ -53,9 +53,12 @@ def unit_of(service: Entry) -> str:
     return (service.get("definition") or {}).get("unit") or f"{service['name']}.service"
 
 
-def obstacles(service: Entry, entries: Sequence[Entry], was_ready: float) -> Iterator[Obstacle]:
+def obstacles(
+    service: Entry, entries: Sequence[Entry], was_ready: float, since: float = 0
+) -> Iterator[Obstacle]:
     """The files of others that change a failing service's unit or configuration. One gets no command if the
-    service has started with it: by the time at which it `was_ready` for `up`, or by the journal.
+    service has started with it: by the time at which it `was_ready` for `up`, or by the journal. Nor does
+    one that is newer than its process, which has been running `since` that time.
     """
     own, is_in_journal = {entry["name"] for entry in entries}, service.get("supervisor") == "systemd"
     folders = [Path(path).parent for path in service.get("watch", [])[:1]]
@@ -69,10 +72,11 @@ def obstacles(service: Entry, entries: Sequence[Entry], was_ready: float) -> Ite
     ]
     for path in (*unit_files(service, entries), *settings):
         changed = path.lstat().st_ctime
-        is_proven = was_ready > changed or (is_in_journal and _has_served(unit_of(service), changed))
+        is_harmless = was_ready > changed or 0 < since < changed
+        is_harmless = is_harmless or (is_in_journal and _has_served(unit_of(service), changed))
         yield {
             "message": changes_unit(path, service["name"]),
-            "command": "" if is_proven else _moving(path) if path in settings else turning_off(path),
+            "command": "" if is_harmless else _moving(path) if path in settings else turning_off(path),
             "remark": "or correct that file",
             "path": "",
         }

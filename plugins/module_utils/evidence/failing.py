@@ -29,6 +29,7 @@ def collect(question: Question, seen: Evidence) -> dict[str, Access]:
             tried,
             *(supervisor.service_of_entry(entry), entry["supervisor"], seen.log(name), ledgers),
             is_running=seen.runs(name),
+            since=seen.service(name).get("since", 0) if seen.runs(name) else 0,
         )
         for name, entry in entries.items()
     }

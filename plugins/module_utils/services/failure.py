@@ -43,14 +43,23 @@ def facts(control: Control, service: Service, log: Sequence[str], *, is_running:
 
 
 def tried(
-    service: Service, supervisor: str, log: Sequence[str], ledgers: Sequence[Ledger], *, is_running: bool
+    service: Service,
+    supervisor: str,
+    log: Sequence[str],
+    ledgers: Sequence[Ledger],
+    *,
+    is_running: bool,
+    since: float = 0,
 ) -> Access:
-    """Try as a service's account what it needs, and what the error in its `log` names. Nothing is changed."""
+    """Try as a service's account what it needs, and what the error in its `log` names. Nothing is changed.
+
+    `since` is the start of its running process, if that is known.
+    """
     user, found = layout.user_here(service.user or "root"), no_access()
     entries = next((one.entries for one in ledgers if one.find("service", service.name)), [])
     record = files.status(STARTED / f"{service.name}.json")
     for entry in (one for one in entries if one["kind"] == "service" and one["name"] == service.name):
-        found["drop_ins"] += drop_ins.obstacles(entry, entries, record.st_mtime if record else 0.0)
+        found["drop_ins"] += drop_ins.obstacles(entry, entries, record.st_mtime if record else 0.0, since)
     try:
         own = [*_needs(service, user, entries, supervisor)]
         own += [_connection(service.ready.tcp)] if is_running and service.ready.tcp else []

@@ -209,10 +209,11 @@ def test_a_missing_library_is_named_with_its_package(tmp_path, monkeypatch, is_t
 
 
 @pytest.mark.parametrize(
-    ("was_ready", "served", "is_suspect"), [(0, "", True), (2**40, "", False), (0, "up", False)]
+    ("was_ready", "since", "served", "is_suspect"),
+    [(0, 0, "", True), (2**40, 0, "", False), (0, 0, "up", False), (0, 1, "", False), (0, 2**40, "", True)],
 )
 def test_an_added_file_is_suspect_until_the_service_has_started_with_it(
-    tmp_path, monkeypatch, was_ready, served, is_suspect
+    tmp_path, monkeypatch, was_ready, since, served, is_suspect
 ):
     (tmp_path / "conf.d").mkdir()
     added, ours = (own(tmp_path / "conf.d" / name, 0o644) for name in ("a.conf", "b.conf"))
@@ -220,6 +221,6 @@ def test_an_added_file_is_suspect_until_the_service_has_started_with_it(
     service = {"kind": "service", "name": "rabbitmq-server", "watch": [str(tmp_path / "rabbitmq.conf")]}
     service |= {"supervisor": "systemd", "unit_path": []}
     monkeypatch.setattr(drop_ins, "unit_files", lambda *_: [])
-    (found,) = drop_ins.obstacles(service, [{"kind": "file", "name": str(ours)}], was_ready)
+    (found,) = drop_ins.obstacles(service, [{"kind": "file", "name": str(ours)}], was_ready, since)
     assert f"`{added}`" in found["message"]
     assert found["command"] == (f"sudo mv {added} {added}.off" if is_suspect else "")
