@@ -183,7 +183,8 @@ class _Attempt:
         releases.print_change(before, after)
         trial.print_judged(self.judged, trial.app_option(environment, self.stack))
         changes.show_new(environment, whole, verbose=self.verbose)
-        report.line("\nback   ./inv rollback")
+        if any(history.before for history in after.values()):
+            report.line("\nback   ./inv rollback")
         report.warnings(trial.once_for_each_task(_still_true(self.notes)))
         report.warnings(application_warnings.warnings(environment, whole, self.stack.app.name))
 

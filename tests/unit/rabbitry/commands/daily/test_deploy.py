@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import nullcontext
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -40,6 +41,16 @@ def test_a_deployment_tells_what_was_and_is_in_use(
     out, err = capsys.readouterr()
     assert "web2  aaaaaaaa  bbbbbbbb" in out
     assert "note: undid changes made by hand" in err and "stays at release" not in err
+
+
+@pytest.mark.parametrize("before", [OLD, None])
+def test_a_rollback_is_offered_only_if_there_is_an_earlier_release(
+    environment, site, monkeypatch, capsys, before
+):
+    site.told = dict.fromkeys(site.told, told(use(NEW), before=before))
+    monkeypatch.setattr(playbooks, "run", lambda name, *_, **__: playbooks.Run(name, 0.0, (), Path(), (), {}))
+    deploy.deploy(environment)
+    assert ("./inv rollback" in capsys.readouterr().out) == bool(before)
 
 
 def test_another_application_is_named(environment: Environment, site: Site) -> None:
