@@ -55,8 +55,19 @@ def client(patience: int = PATIENCE) -> DockerClient:
         docker_client = docker.from_env(timeout=patience)
         docker_client.ping()
     except DockerException as error:
-        raise StackError(f"Docker does not answer on this machine: {error}", "docker info") from error
+        raise StackError(
+            f"Docker does not answer on this machine: {_first_cause(error)}", "docker info"
+        ) from error
     return docker_client
+
+
+def _first_cause(error: BaseException) -> str:
+    """The first cause of an error of Docker's library, which wraps it several times."""
+    while cause := error.__cause__ or error.__context__:
+        error = cause
+    if isinstance(error, FileNotFoundError):
+        return "its socket is missing, so it is not installed or not running"
+    return getattr(error, "strerror", "") or str(error)
 
 
 def project(environment: Environment) -> str:

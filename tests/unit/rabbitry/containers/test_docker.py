@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import socket
+import tempfile
 from contextlib import nullcontext
 from pathlib import Path
 from types import SimpleNamespace
@@ -85,3 +87,15 @@ def test_a_restarted_container_is_awaited_until_its_health_is_known(monkeypatch,
     with pytest.raises(StackError, match=f"`stack-worker-default` {why}") if why else nullcontext():
         docker.wait_until_healthy(where, "stack-worker-default")
     assert looks == []
+
+
+@pytest.mark.parametrize(
+    ("is_there", "reason"), [(False, "its socket is missing"), (True, "Connection refused")]
+)
+def test_a_docker_that_does_not_answer_gets_a_plain_reason(monkeypatch, is_there, reason):
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder, socket.socket(socket.AF_UNIX) as stale:
+        if is_there:
+            stale.bind(f"{folder}/socket")
+        monkeypatch.setenv("DOCKER_HOST", f"unix://{folder}/socket")
+        with pytest.raises(StackError, match=f"^Docker does not answer on this machine: {reason}"):
+            docker.client()
