@@ -11,6 +11,8 @@ from pathlib import Path
 from .. import files, programs
 from ..health.facts_section import FailedTool
 from ..layout import HERE
+from ..model import BROKER
+from ..rabbitmq import epmd
 
 SECONDS = 15.0
 MOST_LINES = 4
@@ -26,6 +28,8 @@ def failing(services: Sequence[str], root: Path = Path("/")) -> list[FailedTool]
     """Run the tools of those `services` that are servers, and return the ones that fail."""
     found: list[FailedTool] = []
     for service in (name for name in services if name in COMMANDS):
+        if service == BROKER and not epmd.has_node(epmd.ADDRESS):
+            continue  # The tool would start an epmd, which stays and takes the port of the stack's own.
         tool, *words = COMMANDS[service]
         folders = [Path(HERE.prefix, name) for name in ("sbin", "bin")] if HERE.prefix else []
         path = next((str(one / tool) for one in folders if (one / tool).exists()), programs.find(tool))

@@ -8,6 +8,7 @@ from __future__ import annotations
 import socket
 from contextlib import suppress
 
+ADDRESS = "127.0.0.1:4369"
 # Requests of Erlang's distribution protocol, each after its length.
 NAMES, KILL = b"\x00\x01n", b"\x00\x01k"
 # The answer to NAMES begins with epmd's port; a line for each node follows.

@@ -19,7 +19,6 @@ from .exported import whole
 from .management_api import Management
 from .objects import Fields
 
-EPMD = "127.0.0.1:4369"
 # The command that does what a DELETE of /api/KIND/{0}/{1}/{2} does.
 DELETIONS = {
     "users": ("delete_user", "--", "{0}"),
@@ -61,7 +60,7 @@ class BrokerWithoutLogin(Broker):
     def read(self, seconds: float) -> Fields:
         """Return the exported definitions. Raises BrokerError if the node does not run after `seconds`."""
         # Without an epmd, rabbitmqctl would start one that listens on every address.
-        if not (programs.find(self._rabbitmqctl) and epmd.has_node(EPMD)):
+        if not (programs.find(self._rabbitmqctl) and epmd.has_node(epmd.ADDRESS)):
             raise BrokerError("RabbitMQ does not run", f"{SUDO}rabbitmq-diagnostics status")
         try:
             exported: Fields = self._json("export_definitions", "-")

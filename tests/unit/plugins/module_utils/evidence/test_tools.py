@@ -7,6 +7,7 @@ import subprocess
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import tools
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import host_tools
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import epmd
 
 from tests.unit.shared.evidence.typed import host_evidence
 
@@ -16,7 +17,8 @@ SERVICES = ["rabbitmq-server", "redis-server", "stack-beat"]
 
 @pytest.fixture
 def found(tmp_path, monkeypatch):
-    def look(script, shadow="rabbitmq:!:20000::::::", environment=""):
+    def look(script, shadow="rabbitmq:!:20000::::::", environment="", has_node=True):
+        monkeypatch.setattr(epmd, "has_node", lambda _: has_node)
         (tmp_path / "etc").mkdir(exist_ok=True)
         (tmp_path / "etc/shadow").write_text(f"old:!:1:::::1:\n{shadow}\n")
         (tmp_path / "etc/environment").write_text(environment)
@@ -31,6 +33,11 @@ def found(tmp_path, monkeypatch):
 
 def test_a_tool_that_works_is_no_finding_whatever_the_host_has(found):
     assert found("echo warning >&2", "rabbitmq:!:1:::::1:", 'PATH="/opt"') == []
+
+
+def test_rabbitmqs_tool_is_not_run_without_a_broker_since_it_would_leave_an_epmd(found, tmp_path):
+    assert found(f"touch {tmp_path}/ran; exit 1", has_node=False) == []
+    assert not (tmp_path / "ran").exists()
 
 
 def test_an_unknown_cause_shows_the_error(found):
