@@ -86,6 +86,18 @@ def test_it_says_what_it_does_drains_and_builds(
     assert "the policy `x` did not come back" in shown.err
 
 
+@pytest.mark.parametrize(
+    ("supervisor", "command"), [("systemd", "sudo rm -r "), ("launchd", 'rm -r "$(brew --prefix)"')]
+)
+def test_the_old_data_is_named_where_the_system_keeps_it(
+    monkeypatch, capsys, environment, supervisor, command
+):
+    data = document()
+    data["hosts"][0]["supervisor"] = supervisor
+    run(monkeypatch, Site(environment), described=data)
+    assert f": {command}/var/lib/rabbitmq/mnesia." in capsys.readouterr().out
+
+
 def test_several_are_built_anew_at_once(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], environment: Environment
 ) -> None:
