@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import os
 import re
 import shutil
 import tempfile
@@ -115,7 +116,10 @@ def _bootstrap(engine: DockerClient, name: str, key: str) -> None:
             ["mmdebstrap", *OPTIONS, *trust, tag.partition("-")[0], archive], timeout=TIMEOUT
         )
         if answer.code:
-            raise StackError(f"`mmdebstrap` made no image {name}", "mmdebstrap --version", answer.lines[-15:])
+            # Without root, mmdebstrap works in a user namespace.
+            lacks_uidmap = os.geteuid() and not shutil.which("newuidmap")
+            hint = "sudo apt-get install uidmap" if lacks_uidmap else "mmdebstrap --version"
+            raise StackError(f"`mmdebstrap` made no image {name}", hint, answer.lines[-15:])
         changes = ['CMD ["bash"]', f"LABEL {RECIPE}=mmdebstrap", f"LABEL {KEY}={key}"]
         engine.api.import_image_from_file(archive, repository=repository, tag=tag, changes=changes)
 
