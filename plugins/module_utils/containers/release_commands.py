@@ -11,13 +11,15 @@ from typing import Any, TypedDict
 
 from .. import files, programs
 from ..in_application import trial
+from ..masking import masked
 from ..packing import pack
 from ..releases import commands, import_check
 from ..releases.error import ServersNeededError, raise_refusal
 from ..releases.refusals import refuse_addresses
 from ..releases.shapes import PopenOptions
-from .compose_project import Compose
-from .docker_cli import build_environment, run
+from ..services.environment_file import secrets_in
+from .compose_project import MISSING_IMAGE, Compose
+from .docker_cli import LOG_LINES, DockerError, build_environment, run
 
 
 class Release(TypedDict):
@@ -128,6 +130,11 @@ def _import_application(compose: Compose, release: Release, is_before_servers: b
     result = programs.run(words, **container.options())
     if result.returncode:
         raise_refusal(result.stdout + result.stderr)
+        if not run(["docker", "image", "ls", "--quiet", release["image"]]).strip():
+            log = masked(result.stdout + result.stderr, secrets_in(release["environment_file"])).splitlines()
+            hint = "./inv images" if MISSING_IMAGE.search("".join(log[-1:])) else ""
+            message = ": ".join([f"the image `{release['image']}` cannot be built", *log[-1:]])
+            raise DockerError(message, hint, log[-LOG_LINES:])
         # Its build could not import the application either; the next one has the corrected variables.
         run(["docker", "image", "rm", release["image"]], failing=True)
     return import_check.read_result(

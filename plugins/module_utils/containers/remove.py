@@ -67,7 +67,8 @@ def application_data(compose: Compose, folder: str, check: bool = False) -> list
     images += run(["docker", "image", "ls", "--quiet", "--filter", f"label={RECIPE}"]).split()
     if not images:
         raise DockerError(
-            f"the volume `{volumes[0]}` cannot be copied without an image", "./inv up --on compose"
+            f"the volume `{volumes[0]}` cannot be copied without an image",
+            "./inv up --on compose   # or delete its files too: ./inv destroy --delete-data",
         )
     kept: list[Volume] = []
     for volume in volumes:

@@ -22,6 +22,10 @@ DOCKER = """\
 import json, sys
 with open({log!r}, "a") as stream:
     stream.write(json.dumps(sys.argv[1:]) + "\\n")
+if "ls" in sys.argv and "unbuilt" not in sys.argv:
+    print("0123456789ab")
+if "offline" in sys.argv:
+    sys.exit("with s3cret\\ndial tcp: lookup registry-1.docker.io: no such host")
 if "shop" in sys.argv:
     print("build", file=sys.stderr)
     print('{{"report": {{"mails": {{"task": "shop.sell"}}}}}}')
@@ -118,6 +122,14 @@ def test_an_application_that_cannot_be_imported_is_refused(tmp_path: Path, docke
     compose, one = Compose("compose.yaml", ".env", "rabbitry-local"), release(tmp_path)
     with pytest.raises(DeploymentError, match="`fails` cannot be imported"):
         release_commands.reports(compose, tmp_path / "released.json", [{**one, "module": "fails"}])
+
+
+@pytest.mark.parametrize(("module", "hint"), [("offline", "./inv images"), ("fails", "")])
+def test_an_image_that_cannot_be_built_is_no_fault_of_the_module(tmp_path, docker, module, hint):
+    one = {**release(tmp_path, image="unbuilt"), "module": module}
+    with pytest.raises(docker_cli.DockerError, match=r"^the image `unbuilt` cannot be built") as caught:
+        release_commands.reports(Compose("compose.yaml", ".env", "a"), tmp_path / "released.json", [one])
+    assert caught.value.hint == hint and "s3cret" not in str(caught.value.log)
 
 
 def test_an_import_that_needs_the_servers_is_repeated_after_them(tmp_path: Path, docker: Docker) -> None:
