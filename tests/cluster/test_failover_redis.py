@@ -23,6 +23,8 @@ WITH = {
     "redis/masters": {"redis/sentinel_down", "redis/sentinel_quorum"},
     "beat/two_active": {"beat/double"},
 }
+# `fix` refuses these; their playbooks do what the pages ask of the user.
+BY_HAND = ("beat/two_active",)
 # The known problems that need several hosts.
 PROBLEMS = (
     "redis/sentinel_down", "redis/sentinel_quorum", "redis/replica_link", "redis/masters",
@@ -168,7 +170,10 @@ class TestThreeHosts:
         wait_until(lambda: names(three, set()), 60, "all is well to begin with")
         play(three, slug, "break")
         wait_until(lambda: names(three, {slug} | WITH.get(slug, set())), 60, f"doctor names {slug} alone")
-        play(three, slug, "fix")
+        if slug in BY_HAND:
+            play(three, slug, "fix")
+        else:
+            print(three.inv("fix", slug, "--yes", seconds=UP).text)
         wait_until(lambda: names(three, set()), 90, "doctor is silent again")
         assert "checks passed" in three.inv("smoke").text
 
