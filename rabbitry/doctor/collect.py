@@ -10,6 +10,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TypedDict
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.redis_replication import (
+    SETTLING,
+    is_settling,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import SCHEMA, Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.facts_section import FailedTool
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import SHORT_LIFE
@@ -30,6 +34,7 @@ from rabbitry.stack.model import App, Stack
 ROLES = ("app", "admin", "monitor", "redis", "flower")
 # Seconds in which a host must have run its tools.
 TOOLS = 40.0
+SETTLING_PAUSE = 3.0
 
 
 class SavedEvidence(TypedDict):
@@ -103,8 +108,14 @@ def after_fix(environment: Environment) -> StackEvidence:
     """Collect the evidence of every host after a fix, late enough to show whether a crash loop has ended.
 
     A service that its supervisor has just restarted counts as crashing until it has run for SHORT_LIFE.
+    Sentinels need some seconds to give each Redis its role.
     """
-    collected = from_hosts(environment)
+    collected, deadline = from_hosts(environment), time.monotonic() + SETTLING
+    while time.monotonic() < deadline and any(
+        is_settling(collected.stack, one) for one in collected.evidence
+    ):
+        time.sleep(SETTLING_PAUSE)
+        collected = from_hosts(environment)
     if any(host.runs(name) and host.crashes(name) for host in collected.evidence for name in host.services):
         time.sleep(SHORT_LIFE)
         return from_hosts(environment)

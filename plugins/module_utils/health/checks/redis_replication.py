@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ...durations import running_for
 from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
 from ..server_sections import NO_REPLICA, Replica, Sentinel, has_fault
 from .redis import REDIS
 from .service import SENTINEL, failure_finding
+
+# Seconds in which a sentinel that has just started corrects a second master, and a replica reconnects.
+SETTLING = 60.0
 
 
 def sentinel_down(stack: Stack, evidence: Evidence) -> Finding | None:
@@ -83,6 +87,13 @@ def replica_link(stack: Stack, evidence: Evidence) -> Finding | None:
         f"Redis on {evidence.host} has lost its master {own['master']}: the link is {own['link']}",
         (log_line,),
     )
+
+
+def is_settling(stack: Stack, evidence: Evidence) -> bool:
+    """Whether the roles of the Redis nodes are wrong, but this host's servers have only just started."""
+    starts = [evidence.service(name)["since"] for name in (REDIS, SENTINEL)]
+    is_young = evidence.runs(SENTINEL) and running_for(max(starts), evidence.time) < SETTLING
+    return is_young and bool(masters(stack, evidence) or replica_link(stack, evidence))
 
 
 def _nodes(evidence: Evidence) -> Mapping[str, Replica]:

@@ -89,7 +89,9 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
         monkeypatch.setattr(module, "entries", lambda: KNOWN)
     monkeypatch.setattr(fix, "_plays", lambda one: 2 if one.slug in made.whole else 1)
     monkeypatch.setattr(fix, "explanation", lambda one: f"do what {one.slug} says")
-    monkeypatch.setattr(collect, "from_hosts", lambda _: SimpleNamespace(evidence=made.evidence, others=()))
+    monkeypatch.setattr(
+        collect, "from_hosts", lambda _: SimpleNamespace(stack=None, evidence=made.evidence, others=())
+    )
     monkeypatch.setattr(
         doctor,
         "choose",

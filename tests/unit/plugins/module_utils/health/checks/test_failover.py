@@ -161,3 +161,17 @@ def test_a_takeover_is_no_second_beat_and_taking_turns_is() -> None:
     assert findings(host(ticks=over)) == {}
     turns = [(11.0, "gen7@s2"), (9.0, "gen8@s3"), (6.0, "gen7@s2"), (4.0, "gen8@s3")]
     assert findings(host(ticks=turns))["two_active"].wrong == "2 beats send the schedule: gen7@s2 and gen8@s3"
+
+
+@pytest.mark.parametrize(
+    ("nodes", "age", "is_settling"),
+    [
+        ({"s2": MASTER}, 5, True),
+        ({"s2": REPLICA | {"link": "down"}}, 5, True),
+        ({}, 5, False),
+        ({"s2": MASTER}, 90, False),
+    ],
+)
+def test_servers_that_have_just_started_get_the_time_to_find_their_roles(nodes, age, is_settling):
+    evidence = host("s2", nodes, state=UP | {"since": NOW - age})
+    assert redis_replication.is_settling(stack(), evidence) == is_settling
