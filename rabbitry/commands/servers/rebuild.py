@@ -220,8 +220,9 @@ def _restart_after_failure(
 def _tell(stack: Stack, begun: InterruptedRebuild) -> None:
     brokers = [host for host in stack.hosts if "brokers" in host.groups]
     where = ", ".join(host.name for host in brokers)
-    removal = 'rm -r "$(brew --prefix)"' if brokers[0].supervisor == "launchd" else "sudo rm -r "
-    kept = f"/var/lib/rabbitmq/mnesia.{begun.stamp}"
+    # On a Mac, all paths are below Homebrew's prefix.
+    prefix = brokers[0].logs.rpartition("/var/log/")[0]
+    kept = f"{prefix}/var/lib/rabbitmq/mnesia.{begun.stamp}"
     report.line(f"RabbitMQ is new; its old data is kept beside the new, as …/mnesia.{begun.stamp}")
     report.line(f"its old definitions: {begun.export or 'not exported'}")
-    report.line(f"to delete the old data on {where}, from its default place: {removal}{kept}")
+    report.line(f"to delete the old data on {where}, from its default place: sudo rm -r {kept}")

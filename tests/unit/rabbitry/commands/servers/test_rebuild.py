@@ -86,16 +86,12 @@ def test_it_says_what_it_does_drains_and_builds(
     assert "the policy `x` did not come back" in shown.err
 
 
-@pytest.mark.parametrize(
-    ("supervisor", "command"), [("systemd", "sudo rm -r "), ("launchd", 'rm -r "$(brew --prefix)"')]
-)
-def test_the_old_data_is_named_where_the_system_keeps_it(
-    monkeypatch, capsys, environment, supervisor, command
-):
+@pytest.mark.parametrize("prefix", ["", "/opt/homebrew"])
+def test_the_old_data_is_named_where_the_system_keeps_it(monkeypatch, capsys, environment, prefix):
     data = document()
-    data["hosts"][0]["supervisor"] = supervisor
+    data["hosts"][0]["logs"] = f"{prefix}/var/log/rabbitry"
     run(monkeypatch, Site(environment), described=data)
-    assert f": {command}/var/lib/rabbitmq/mnesia." in capsys.readouterr().out
+    assert f": sudo rm -r {prefix}/var/lib/rabbitmq/mnesia." in capsys.readouterr().out
 
 
 def test_several_are_built_anew_at_once(
