@@ -237,10 +237,12 @@ def test_a_port_of_redis_in_the_shell_is_no_fixed_address(here: Machine) -> None
 
 
 @pytest.mark.parametrize("venv", [True, False])
-def test_only_the_import_shows_an_own_reader_of_dotenv(here: Machine, capsys, venv: bool) -> None:
+def test_an_own_reader_of_dotenv_counts_with_and_without_the_import(
+    here: Machine, capsys, venv: bool
+) -> None:
     code = 'for a in open(".env"): os.environ.setdefault(*a.split("="))\nos.getenv("RELAY", "far")\n'
     needs(here, project(here, code, {".env": "RELAY=near"}, venv=venv))
-    assert ("values for RELAY" in screen(capsys)) != venv
+    assert "values for RELAY" not in screen(capsys)
 
 
 @pytest.mark.parametrize("is_read", [True, False])
