@@ -25,7 +25,7 @@ with open({log!r}, "a") as stream:
 if "ls" in sys.argv and "unbuilt" not in sys.argv:
     print("0123456789ab")
 if "offline" in sys.argv:
-    sys.exit("with s3cret\\ndial tcp: lookup registry-1.docker.io: no such host")
+    sys.exit("with s3cret\\ndial tcp: lookup registry.example.org: no such host")
 if "shop" in sys.argv:
     print("build", file=sys.stderr)
     print('{{"report": {{"mails": {{"task": "shop.sell"}}}}}}')
