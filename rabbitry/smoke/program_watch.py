@@ -17,11 +17,11 @@ from rabbitry.doctor.collect import ROLES
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
 from rabbitry.report import Phase
-from rabbitry.smoke.programs import DOWN, PAGE
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from rabbitry.status.health import Overview
 
+DOWN, PAGE = "celery/program_down", "celery/page_failing"
 # Seconds that a program without a port must run, beyond the time of the application's import.
 WATCHED = 10.0
 # Seconds between two looks at a program that has ended before, and until a program must have started.

@@ -11,8 +11,6 @@ from rabbitry.report import Progress
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
-DOWN, PAGE = "celery/program_down", "celery/page_failing"
-
 
 def check(
     environment: Environment,

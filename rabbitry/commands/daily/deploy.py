@@ -162,7 +162,7 @@ class _Attempt:
         for finding in (one for one in findings if not one.blind and is_excused((one.host, one.subject))):
             before = ", as it did before" if (finding.host, finding.subject) in self.failed_before else ""
             # A page that fails refutes no release, so it needs no excuse.
-            if before or finding.slug != programs.PAGE:
+            if before or finding.slug != "celery/page_failing":
                 result.doubts.append(f"`{finding.subject}` keeps failing{before}")
                 self.notes = [note for note in self.notes if note.subject != finding.subject]
         return findings

@@ -11,8 +11,7 @@ from rabbitry.errors import StackError
 from rabbitry.hosts import ask
 from rabbitry.report import Progress
 from rabbitry.smoke import programs
-from rabbitry.smoke.program_watch import WATCHED, Watch
-from rabbitry.smoke.programs import DOWN, PAGE
+from rabbitry.smoke.program_watch import DOWN, PAGE, WATCHED, Watch
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.quick import NOW, service
 from tests.unit.shared.evidence.typed import host_evidence

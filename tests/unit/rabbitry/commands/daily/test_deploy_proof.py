@@ -72,7 +72,7 @@ def test_a_failing_program_is_blamed_on_the_release_only_if_it_worked_before(
 def test_a_failing_page_is_only_a_warning_unless_its_program_failed_before(
     environment, site, monkeypatch, capsys, despite_failures, failed_before
 ):
-    page = Finding("/ answers 500", slug=programs.PAGE, host="web1", subject="web")
+    page = Finding("/ answers 500", slug="celery/page_failing", host="web1", subject="web")
     monkeypatch.setattr(programs, "check", lambda *_, **__: [page])
     site.failed_before = {"web1": failed_before}
     deploy.deploy(environment, despite_failures=despite_failures)
