@@ -99,11 +99,13 @@ class Renewal:
                 f" within {EMPTY_LIMIT:g} s",
                 f"{SUDO}rabbitmqctl -p {shlex.quote(vhost)} list_queues name messages consumers",
             )
-        for vhost, name in names:
+        # One at a time, since a worker that reconnects would declare a missing queue as it was.
+        for queue in (one for one in declared["queues"] if identity("queues", one) in names):
+            vhost, name = queue["vhost"], queue["name"]
             self._broker.delete(f"/api/queues/{quote(vhost, safe='')}/{quote(name, safe='')}")
-        queues = [queue for queue in declared["queues"] if identity("queues", queue) in names]
+            self._broker.load({"queues": [queue]})
         # Restore the old bindings too, since countdown tasks may still arrive by them.
-        self._broker.load({"queues": queues, "bindings": bindings})
+        self._broker.load({"bindings": bindings})
 
     def _wait_until_empty(self, names: set[Identity]) -> Identity | None:
         """Wait until workers have emptied the queues; returns one that is not empty in time, or None."""

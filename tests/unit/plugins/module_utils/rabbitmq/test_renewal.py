@@ -201,3 +201,24 @@ def test_a_refused_queue_has_a_hint_that_loses_nothing(
     said = definitions.conflict(change, "http://h", "admin", "4.0.5", stays)
     assert message in said[0]
     assert said[1] == f"{SUDO}rabbitmqctl -p app {hint}"
+
+
+def test_each_queue_is_declared_before_the_next_is_deleted():
+    """A worker that reconnects declares a missing queue with its old type."""
+    old, new = declared("quorum"), declared("classic")
+    for one in (old, new):
+        one["queues"].append({**one["queues"][0], "name": "mail"})
+    missing, most = set(), []
+
+    def delete(path):
+        missing.update(name for name in ("jobs", "mail") if path == f"/api/queues/app/{name}")
+        most.append(len(missing))
+
+    def load(parts):
+        missing.difference_update(queue["name"] for queue in parts.get("queues", ()))
+
+    totals = [{"vhost": "app", "name": name, "messages": 0} for name in ("jobs", "mail")]
+    broker = SimpleNamespace(get=lambda path: totals if path == TOTALS else [], delete=delete, load=load)
+    changes = definitions.compare(new, document(old))
+    Renewal(broker, changes, {"names": definitions.names(old)}, document(old)).carry_out(document(new))
+    assert max(most) == 1 and not missing
