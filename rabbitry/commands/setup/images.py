@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import hashlib
-import os
 import re
 import shutil
 import tempfile
@@ -117,7 +116,7 @@ def _bootstrap(engine: DockerClient, name: str, key: str) -> None:
         )
         if answer.code:
             # Without root, mmdebstrap works in a user namespace.
-            lacks_uidmap = os.geteuid() and not shutil.which("newuidmap")
+            lacks_uidmap = not programs.is_root() and not shutil.which("newuidmap")
             hint = "sudo apt-get install uidmap" if lacks_uidmap else "mmdebstrap --version"
             raise StackError(f"`mmdebstrap` made no image {name}", hint, answer.lines[-15:])
         changes = ['CMD ["bash"]', f"LABEL {RECIPE}=mmdebstrap", f"LABEL {KEY}={key}"]
