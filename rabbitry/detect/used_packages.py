@@ -128,10 +128,12 @@ def _on_server(test: ast.expr) -> bool | None:
         case ast.BoolOp(operator, operands):
             deciding, results = isinstance(operator, ast.Or), {*map(_on_server, operands)}
             return deciding if deciding in results else None if None in results else not deciding
+        case ast.Compare(_, [ast.Lt() | ast.LtE() | ast.Gt() | ast.GtE(), *_]):
+            return None
         case ast.Compare(left, [comparison, *_], [right, *_]):
             sides = (left, right, *getattr(right, "elts", ()))
             is_off = any(isinstance(one, ast.Constant) and str(one.value).lower() in OFF for one in sides)
-            return is_off != isinstance(comparison, ast.NotEq | ast.IsNot | ast.NotIn | ast.Gt)
+            return is_off != isinstance(comparison, ast.NotEq | ast.IsNot | ast.NotIn)
     return False
 
 

@@ -79,6 +79,8 @@ def test_a_package_that_only_the_virtualenv_has(here: Machine, code, files, foun
         ('"DEBUG" in os.environ', "else"),
         ("DEBUG or os.name", "if else"),
         ("not DEBUG and os.name", "if else"),
+        ("DEBUG < 1", "if else"),
+        ("DEBUG > 1", "if else"),
     ],
 )
 def test_only_the_branch_for_development_is_left_out(here: Machine, condition: str, taken: str) -> None:
