@@ -63,7 +63,7 @@ def test_up_refuses_the_release_that_is_to_come_and_names_the_way(olds: Olds) ->
     with ThreadPoolExecutor() as pool:
         list(pool.map(upgrading.use_debian_13_sources, olds.site.targets.values()))
     refused = olds.inv("up", "--upgrade", check=False)
-    assert refused.rc == 1 and f"hint: ./inv rebuild --env {ENV} " in refused.text, refused
+    assert refused.rc == 1 and f"hint: ./inv rebuild --env {ENV}\n" in refused.text, refused
     assert olds.versions() == [OLD] * 3
 
 

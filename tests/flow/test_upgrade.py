@@ -61,7 +61,7 @@ def test_apt_keeps_the_release_back_and_status_names_the_way(whole: Checkout) ->
     assert "Inst redis-server " in planned and not re.search(r"(?m)^(Inst|Remv) (rabbitmq|erlang)", planned)
     said = whole.inv("status", check=False).text
     assert f"apt offers RabbitMQ {NEW}, which cannot open" in said and "apt holds this upgrade back" in said
-    assert "hint: ./inv rebuild " in said
+    assert "hint: ./inv rebuild\n" in said
 
 
 def test_up_refuses_to_upgrade_to_it(whole: Checkout) -> None:
@@ -69,7 +69,7 @@ def test_up_refuses_to_upgrade_to_it(whole: Checkout) -> None:
     refused = whole.inv("up", "--upgrade", check=False, seconds=200)
     assert refused.rc == 1
     assert f"RabbitMQ {NEW}" in refused.text and "4.0 can open the data of 3.13" in refused.text
-    assert "hint: ./inv rebuild " in refused.text
+    assert "hint: ./inv rebuild\n" in refused.text
     assert (version(whole.host), pids(whole.host)) == (OLD, before)
 
 
