@@ -141,7 +141,7 @@ class TestTls:
         with stream(three, NAMES[0], PACE, told):
             wait_until(lambda: three.redis("DBSIZE") != "0", 10)
             host.run("systemctl kill --signal=KILL redis-server; systemctl stop redis-server")
-            wait_until(lambda: three.master() != name, 60, "another one is master")
+            wait_until(lambda: three.is_replaced(name), 60, "the failover has ended")
             host.run("systemctl start redis-server")
             wait_until(three.whole, 60, "all replicas follow again")
         figures(record_property, "TLS: master of Redis lost", told)

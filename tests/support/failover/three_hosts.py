@@ -94,6 +94,11 @@ class Three:
         said = self.redis("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "stack", port=26379).splitlines()
         return next(name for name, address in self.addresses.items() if said and address == said[0])
 
+    def is_replaced(self, name: str) -> bool:
+        """Whether no sentinel gives clients this host as master. `master` changes a second earlier."""
+        said = (self.redis("SENTINEL", "MASTER", "stack", port=26379, host=one).splitlines() for one in NAMES)
+        return all(lines[lines.index("ip") + 1] != self.addresses[name] for lines in said)
+
     def whole(self) -> bool:
         """Whether both other servers follow the master."""
         return self.redis("INFO", "replication").count("state=online") == len(NAMES) - 1
