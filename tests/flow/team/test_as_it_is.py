@@ -36,7 +36,7 @@ class TestFirstCommand:
         packages = laptop.type("uv pip freeze")
         laptop.first.type("sudo -v")
         said = laptop.start("--yes </dev/null")
-        assert "worker: celery -q -A tasks worker" in said and "# for tasks.py" in said
+        assert "worker: celery -q -A tasks worker" in said and "#) for tasks.py" in said
         assert "needs the default logins, which are off" in said and "rabbitry dev --default-logins" in said
         assert laptop.type("uv pip freeze") == packages
         assert "stack-" not in laptop.host.run("systemctl list-unit-files; getent passwd").out
