@@ -25,11 +25,11 @@ SHORTEST = 4
 # Nor is a word that the stack prints everywhere: to hide it would hide what the evidence says.
 KNOWN = {"guest", "admin", "celery", "redis", "rabbitmq", "flower", "beat", "worker", "server", MASK}
 # A URL up to the end of its login. A user may be a mail address; `git@host:22/` and `/a.git@v1` begin none.
-# The second exception holds only for a scheme that git uses.
+# The second exception holds only for a scheme that git uses, and only if a colon leads to a port.
 LOGIN = (
     r"(?P<scheme>[a-z][a-z0-9+.-]{{0,40}}://)(?P<not_git>(?<!http://)(?<!https://)(?<!ssh://)(?<!git://))?"
     r"(?P<user>{user}*(?:@{user}*(?=:(?!\d+[/,])))?)"
-    r"(?::(?P<password>{password}+(?(not_git)|(?<!\.git))|[^\s/]+)|(?<!\.git))@"
+    r"(?::(?P<password>{password}+(?(not_git)|(?<!\.git))|[^\s/]+|(?!\d+/)[^\s@]+)|(?<!\.git))@"
 )
 # A URL in a text ends at a blank. One that stands alone may have any character in its login, unencoded.
 URL = re.compile(LOGIN.format(user=r"[^\s:/@'\"]", password=r"\S"), re.I)

@@ -147,6 +147,7 @@ def test_no_other_file_has_a_list_of_the_names_of_secrets() -> None:
         ("amqp://app:sesame.git@h//", "amqp://app:***@h//", "amqp://***@h//"),
         ("amqp://app:open/sesame.git@h//", "amqp://app:***@h//", "amqp://***@h//"),
         ("rediss://:80/a.git@h/0", "rediss://:***@h/0", "rediss://***@h/0"),
+        ("https://ann:open/sesame.git@h/simple", "https://ann:***@h/simple", "https://***@h/simple"),
         ("https://a:x.git@h/a.git@v1", "https://a:***@h/a.git@v1", "https://***@h/a.git@v1"),
         ("https://token@h/a", "https://token@h/a", "https://***@h/a"),
         ("git+https://a:sesame@h/a.git@v1", "git+https://a:***@h/a.git@v1", "git+https://***@h/a.git@v1"),
