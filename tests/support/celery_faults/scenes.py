@@ -356,7 +356,9 @@ def play(case):
 
 if __name__ == "__main__":
     with multiprocessing.get_context("fork").Pool(1, maxtasksperchild=1) as pool:
-        print(json.dumps(pool.map(play, json.load(sys.stdin), chunksize=1)))
+        played = pool.map(play, json.load(sys.stdin), chunksize=1)
         # Not by a signal, which a scene's worker would answer on standard output.
         pool.close()
         pool.join()
+    # Only now: a child that the pool forks later would print its copy of the buffer too.
+    print(json.dumps(played))
