@@ -19,7 +19,7 @@ def drain(smoke_tasks: SmokeTasks) -> None:
     enough = Deadline(SECONDS)
     for number, size in enumerate(BATCHES):
         _drain_batch(smoke_tasks, size, sum(BATCHES[:number]))
-        if enough.passed or smoke_tasks.slack >= SLOW:
+        if enough.passed or smoke_tasks.slowness >= SLOW:
             return
 
 

@@ -23,6 +23,8 @@ SAMPLE = (2, 3)
 COUNTDOWN = 2
 RETRY_DELAY = 1
 ANSWER = 5.0
+# If a prefork pool misses the end of a process that it replaces, it looks again after so many seconds.
+POOL_PAUSE = 5.0
 SLOW = 1.0
 # Seconds for two tasks from which that is worth a remark.
 SLOW_PACE = 0.25
@@ -102,11 +104,17 @@ class SmokeTasks:
             raise Busy(self.backlogs[queue])
 
     @property
-    def slack(self) -> float:
-        """Seconds that the tasks of `send` may take in addition to their normal deadlines."""
+    def slowness(self) -> float:
+        """Seconds that the tasks of `send` take at the measured pace."""
         tasks = 2 * sum(len(worker.queues) for worker in self.stack.app.workers) + OTHER_RUNS
         processes = min((max(1, worker.concurrency) for worker in self.stack.app.workers), default=1)
         return (self.pace or 0.0) * math.ceil(tasks / processes)
+
+    @property
+    def slack(self) -> float:
+        """Seconds that the tasks of `send` may take in addition to their normal deadlines."""
+        may_pause = self.pace and any(worker.pool == "prefork" for worker in self.stack.app.workers)
+        return self.slowness + (POOL_PAUSE if may_pause else 0.0)
 
     @property
     def delay(self) -> float:
@@ -121,9 +129,9 @@ class SmokeTasks:
     @property
     def remark(self) -> str:
         """A note that the workers are slow, with the measured seconds; "" when they are not slow."""
-        if self.slack < SLOW or (self.pace or 0.0) < SLOW_PACE:
+        if self.slowness < SLOW or (self.pace or 0.0) < SLOW_PACE:
             return ""
-        queue, more = self.queues[0], self.slack
+        queue, more = self.queues[0], self.slowness
         return f"slow: tasks on queue {queue} took {self.pace:.1f} s, so each check has {more:.0f} s more"
 
     def send(self) -> None:

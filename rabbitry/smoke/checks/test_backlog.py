@@ -30,7 +30,7 @@ def test_a_plain_task_overtakes_a_backlog_of_countdown_tasks(
     """
     smoke_tasks.need_free(*smoke_tasks.queues)
     sizes = {queue: _more_than_workers_fetch(clients, stack, queue) for queue in smoke_tasks.queues}
-    for countdown in (SHORT_COUNTDOWN, COUNTDOWN + round(smoke_tasks.slack)):
+    for countdown in (SHORT_COUNTDOWN, COUNTDOWN + round(smoke_tasks.slowness)):
         first_due = Deadline(countdown)
         if not (late := _late(smoke_tasks, _send(clients, smoke_tasks, sizes, countdown), first_due)):
             break
@@ -59,7 +59,7 @@ def _send(clients: Clients, smoke_tasks: SmokeTasks, sizes: dict[str, int], coun
     for head in heads:
         # Celery publishes the callbacks before it stores the result, so they are in the queue now.
         # The tasks of the other checks come first.
-        probe_tasks.answer(head, seconds=smoke_tasks.timeout + round(smoke_tasks.slack))
+        probe_tasks.answer(head, seconds=smoke_tasks.timeout + round(smoke_tasks.slowness))
     plain = [probe_tasks.send("add", 2, 3, queue=queue) for queue in sizes]
     # These come after the callbacks, which store no result, and so tell `smoke` when all have run.
     for queue in sizes:

@@ -62,7 +62,7 @@ def test_beat_ticks_in_time_and_is_the_only_one(
         return
     # There are two beats, or one that was restarted: in that case only one process sends the next tick.
     mark = redis.time()[0]
-    until(lambda: len(senders(ticks(), mark)) > 1, Deadline(beat.tick + MARGIN + smoke_tasks.slack))
+    until(lambda: len(senders(ticks(), mark)) > 1, Deadline(beat.tick + MARGIN + smoke_tasks.slowness))
     both = senders(ticks(), mark)
     if len(both) > 1:
         raise Broken(f"{len(both)} beats are ticking: {' and '.join(sorted(both))}", service=beat.service)

@@ -10,6 +10,7 @@ import pytest
 from rabbitry.servers import wait
 from rabbitry.servers.check_result import Broken
 from rabbitry.smoke import many_tasks
+from rabbitry.smoke.sent_tasks import SmokeTasks
 from tests.unit.shared.clock import Clock
 from tests.unit.shared.stack.stack_document import stack
 
@@ -38,10 +39,10 @@ class Workers:
         self.forgotten += names
 
 
-def ask(workers: Workers, slack: float = 0.0) -> None:
+def ask(workers: Workers, pace: float = 0.002) -> None:
     celery = SimpleNamespace(backend=workers)
     workers.clients = SimpleNamespace(celery=celery)  # type: ignore[attr-defined]
-    many_tasks.drain(SimpleNamespace(slack=slack, probe_tasks=workers, stack=stack()))  # type: ignore[arg-type]
+    many_tasks.drain(SmokeTasks(workers, stack(), pace=pace))  # type: ignore[arg-type]
 
 
 @pytest.fixture(autouse=True)
@@ -57,8 +58,19 @@ def test_workers_that_go_on_keep_it_and_leave_no_result() -> None:
 
 def test_a_slow_stack_gets_few() -> None:
     workers = Workers(most=10_000)
-    ask(workers, slack=2.0)
+    ask(workers, pace=2.0)
     assert workers.published == many_tasks.BATCHES[0] * len(stack().app.workers)
+
+
+def test_a_pool_that_replaces_a_process_at_celerys_next_look_has_not_stopped() -> None:
+    class Pausing(Workers):
+        def get_many(self, names: set[str], **_: Any) -> list[tuple[str, dict[str, Any]]]:
+            return super().get_many(names) if wait.time.monotonic() > replaced else []
+
+    # The longest pause that plain Celery 5.6 showed with `--max-tasks-per-child`, and the child's start.
+    replaced, workers = wait.time.monotonic() + 5.06 + 1, Pausing(most=10_000)
+    ask(workers)
+    assert len(workers.forgotten) == workers.published
 
 
 def test_workers_that_stop_break_it_and_are_named() -> None:

@@ -15,8 +15,9 @@ from rabbitry.servers.failure_cause import explain
 from rabbitry.smoke import busy, probe_tasks, proof, sent_tasks
 from rabbitry.smoke.probe_tasks import SentTask
 from rabbitry.smoke.sent_tasks import SmokeTasks
+from rabbitry.stack.model import Stack
 from tests.unit.shared.clock import Clock
-from tests.unit.shared.stack.stack_document import stack
+from tests.unit.shared.stack.stack_document import document, stack
 
 QUEUES = len(stack().app.queues)
 
@@ -106,13 +107,17 @@ def test_smoke_gives_slow_workers_longer_and_says_so(clock: Clock) -> None:
     assert len(slow.probe_tasks.sent) == measured  # type: ignore[attr-defined]
 
 
-def test_smoke_gives_fast_workers_and_dead_ones_the_usual_time(clock: Clock) -> None:
-    fast = SmokeTasks(Worker(clock, seconds=0.002), stack())  # type: ignore[arg-type]
-    dead = SmokeTasks(Worker(clock, seconds=2, most=0), stack())  # type: ignore[arg-type]
-    for one in (fast, dead):
-        one.measure()
-        assert one.timeout == pytest.approx(sent_tasks.ANSWER, abs=0.5)
-        assert one.remark == ""
+@pytest.mark.parametrize(
+    ("pool", "most", "timeout"), [("prefork", 1000, 10), ("threads", 1000, 5), ("prefork", 0, 5)]
+)
+def test_only_a_prefork_pool_that_answers_gets_time_to_replace_a_process(clock, pool, most, timeout):
+    data = document()
+    for worker in data["apps"][0]["workers"]:
+        worker["pool"] = pool
+    tasks = SmokeTasks(Worker(clock, seconds=0.002, most=most), Stack.from_data(data))
+    tasks.measure()
+    assert tasks.timeout == pytest.approx(timeout, abs=0.5)
+    assert tasks.remark == ""
 
 
 def test_smoke_sends_nothing_to_a_broker_with_an_alarm(clock: Clock) -> None:
