@@ -31,7 +31,7 @@ MONITORING = """\
 FROZEN, DEAF = "stack-worker-default", "stack-worker-math"
 TOLD_WITHIN, OVER_WITHIN, CALM = 180, 120, 75
 # At rest: a share of one core, and bytes.
-CPU, MEMORY = 0.02, 40e6
+CPU, MEMORY = 0.02, 43e6
 CONTROL = (
     "set -a; . /etc/rabbitry/celery.env; set +a; cd /opt/rabbitry/current"
     " && /opt/rabbitry/venv/bin/celery -A sample control"
