@@ -24,6 +24,7 @@ DECISIONS = {
 SLUGS = ["celery/queue_not_consumed", "celery/worker_down", "host/service_down", "redis/misconf"]
 ALERTED_WITHIN, OVER_WITHIN = 240, 180
 REDIS = f"REDISCLI_AUTH=$(cat {CLONE}/.state/local/secrets/redis) redis-cli"
+CONSUMERS = "rabbitmqctl -q -p app list_consumers queue_name prefetch_count"
 SEND = 'for _ in range(41):\n    app.send_task("sample.tasks.add", (1, 1), queue="stray")\nprint("null")\n'
 # With a header, and not `countdown`, the tasks wait in the worker and not in the broker.
 SEND_FOR_LATER = """\
@@ -78,12 +79,13 @@ def test_a_worker_that_replaces_its_consumer_is_not_idle(site: Watched) -> None:
     """RabbitMQ lists a new consumer up to five seconds late, so one round alone might miss the gap."""
     host = site.checkout.host
     wait_until(lambda: age_of_worker(site) > START_TIME, 60, "the worker's start is over", every=2)
-    tags = set()
+    limits = set()
     for _ in range(4):
         application.python(host, application.CLIENT + SEND_FOR_LATER)
         assert json.loads(site.checkout.inv("status", "--json", check=False).out)["faults"] == []
-        tags.add(host.run("rabbitmqctl -q -p app list_consumers queue_name consumer_tag | grep ^default").out)
-    assert len(tags) == 4
+        limits.add(host.run(f"{CONSUMERS} | grep -w ^default").out)
+    # Each new consumer has the tag of the old one, and a larger prefetch limit.
+    assert len(limits) == 4
 
 
 def test_all_name_the_same_faults(site: Watched) -> None:
