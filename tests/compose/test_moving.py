@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
-from tests.support.checkout import Checkout
+from tests.support.checkout import CLONE, Checkout
 from tests.support.contained import UP, Contained
 from tests.support.docker import docker
 
@@ -19,8 +20,10 @@ DECLARE = (
     "rabbitmqctl -q add_user guest-of-{0} not-a-secret && "
     "rabbitmqctl -q set_permissions -p app guest-of-{0} '' '' 'made-on-{0}'"
 )
-SET = f'REDISCLI_AUTH=$(cat .state/local/secrets/redis) redis-cli -n 0 set "{KEY}" {VALUE} ex 3600'
-GET = f'REDISCLI_AUTH=$(cat .state/local/secrets/redis) redis-cli -n 0 get "{KEY}"'
+# Not the default ports, which another container of this machine's Docker may have published.
+PORTS = {"amqp": 5682, "management": 15682, "redis": 6389, "flower": 5565}
+REDIS = f"REDISCLI_AUTH=$(cat .state/local/secrets/redis) redis-cli -p {PORTS['redis']} -n 0"
+SET, GET = f'{REDIS} set "{KEY}" {VALUE} ex 3600', f'{REDIS} get "{KEY}"'
 USERS = "rabbitmqctl -q list_permissions -p app"
 
 pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
@@ -31,6 +34,8 @@ def checkout() -> Iterator[Checkout]:
     """A stack on a fresh Debian 13, which has a client of this machine's Docker."""
     client, socket = ("docker-cli", "docker-compose"), ["-v", f"/var/run/docker.sock:{SOCKET}"]
     with Checkout.fresh("moving", extra=client, options=socket) as found:
+        ports = {f"stack_{name}_port": port for name, port in PORTS.items()}
+        found.host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps(ports))
         found.inv("up", seconds=UP)
         yield found
 
@@ -42,7 +47,8 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def test_containers_leave_the_ports_to_the_stack_that_has_them(checkout: Checkout) -> None:
     refused = checkout.inv("up", "--on", "compose", check=False, env={"DOCKER_HOST": f"unix://{SOCKET}"})
-    for port, service in ((5672, "rabbitmq-server"), (6379, "redis-server"), (5555, "stack-flower")):
+    for name, service in (("amqp", "rabbitmq-server"), ("redis", "redis-server"), ("flower", "stack-flower")):
+        port = PORTS[name]
         assert re.search(
             rf"port {port} on host localhost.* is held by {service} of the stack `local`, which", refused.err
         )
