@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils import projects
+from .passwords import LOCK
 
 # This file comes with each version of Rabbitry, and users do not change it.
 RELEASED = "wiring.yml"
@@ -94,6 +95,6 @@ def _files(paths: Iterable[Path], base: Path) -> Iterator[File]:
             yield File(name, link=str(path.readlink()))
         elif path.is_dir():
             yield from _files(sorted(path.iterdir()), base)
-        elif path.exists() and path.name != RELEASED:
+        elif path.exists() and path.name != RELEASED and path.suffix != LOCK:
             text = path.read_text(encoding="utf-8", errors="surrogateescape")
             yield File(name, text, path.stat().st_mode & 0o777)

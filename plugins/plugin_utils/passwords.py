@@ -19,6 +19,8 @@ from .fault import Fault
 SECRETS = "secrets"
 # Below SECRETS.
 CERTIFICATES = "certificates"
+# The suffix of a file that Ansible's lookup `password` keeps beside a password while it reads or writes it.
+LOCK = ".ansible_lockfile"
 # What the services have had since the last `up`.
 IN_USE = "in-use.json"
 # What this checkout has had: the digests of all sets, and the names of the files.
@@ -39,8 +41,7 @@ def read_generated(state: Path) -> dict[str, str]:
     return {
         str(path.relative_to(folder)): path.read_text(encoding="utf-8")
         for path in sorted(folder.rglob("*"))
-        # Ansible locks a file while it writes it.
-        if path.is_file() and not path.name.startswith(".") and not path.name.endswith(".lock")
+        if path.is_file() and not path.name.startswith(".") and path.suffix != LOCK
     }
 
 

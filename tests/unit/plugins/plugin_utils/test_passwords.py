@@ -154,3 +154,9 @@ def test_passwords_that_nobody_knows_any_more_are_replaced(tmp_path: Path) -> No
     # The second path is the one of plain `docker compose` in a checkout.
     for values in ("gone/.state/local/compose/.env", "rabbitry/compose/.env"):
         assert passwords.judge_contained(str(tmp_path / values), bob, "rabbitry-local") == []
+
+
+def test_the_lock_of_another_hosts_lookup_is_no_password(tmp_path: Path) -> None:
+    lock = f"{'9' * 40}.ansible_lockfile"
+    state = checkout(tmp_path, **{"redis": "a", "user__door.lock": "b", lock: "", f"user__{lock}": ""})
+    assert passwords.read_generated(state) == {"redis": "a", "user/door.lock": "b"}

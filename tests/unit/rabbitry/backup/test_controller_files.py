@@ -106,3 +106,8 @@ def test_a_file_that_was_read_only_comes_back_so(tmp_path: Path) -> None:
         old.inventory.read_text(),
         0o444,
     )
+
+
+def test_the_lock_of_a_password_is_not_packed(tmp_path: Path) -> None:
+    lock = f".state/shop/secrets/{'9' * 40}.ansible_lockfile"
+    assert pack(machine(tmp_path / "a", FILES | {lock: ""})) == pack(machine(tmp_path / "b", FILES))
