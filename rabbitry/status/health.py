@@ -207,7 +207,7 @@ class Overview:
         """A sentence for each worker behind whose long tasks others wait; these may end, or hang."""
         return [str(wait) for flow in self._flows for wait in flow.long]
 
-    @property
+    @cached_property
     def notes(self) -> list[str]:
         """The sentences on what is no finding, but worth knowing."""
         works = [(flow.stack, Work.of(flow.stack.app, flow.evidence)) for flow in self._flows]
