@@ -36,7 +36,7 @@ def cluster(tmp_path):
             self.wfile.write(json.dumps([] if "exchanges" in self.path else {"from": node}).encode())
 
     with ThreadingHTTPServer(("127.0.0.1", 0), Api) as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()
 

@@ -53,7 +53,7 @@ def running():
     """The port of a Redis."""
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Redis) as server:
         server.daemon_threads = True
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server.server_address[1]
         server.shutdown()
 

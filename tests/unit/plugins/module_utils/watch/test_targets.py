@@ -122,7 +122,7 @@ def mail() -> Iterator[Mail]:
 @pytest.fixture
 def web() -> Iterator[Web]:
     with Web() as server:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()
 

@@ -36,7 +36,9 @@ def amqp_error(port: int, folder: Path) -> Exception:
     url = amqp_urls("app", "x", [HOST], port, "app", tls=True)
     given = settings(folder)["broker_use_ssl"]
     with pytest.raises(Exception) as raised:
-        Connection(url, ssl=given, connect_timeout=2).connect()
+        Connection(url, ssl=given, connect_timeout=2).ensure_connection(
+            max_retries=0, reraise_as_library_errors=False
+        )
     return raised.value
 
 
