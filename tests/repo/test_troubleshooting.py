@@ -6,6 +6,7 @@ import re
 from dataclasses import replace
 from pathlib import Path
 
+import pytest
 import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
@@ -184,6 +185,7 @@ def test_every_folder_is_an_entry() -> None:
     assert {"/".join(parts[1:3]) for parts in paths if len(parts) > 3} == ENTRIES.keys()
 
 
+@pytest.mark.ci
 @for_each((slug, symptom) for slug, entry in ENTRIES.items() for symptom in entry.symptoms)
 def test_a_symptom_names_its_own_entry_first_alone_and_within_a_log(case: tuple[str, str]) -> None:
     slug, symptom = case

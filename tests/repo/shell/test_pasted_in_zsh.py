@@ -112,6 +112,7 @@ def test_no_comment_on_a_page_runs_or_fails() -> None:
     assert not wrong, "\n".join(wrong)
 
 
+@pytest.mark.ci
 def test_no_remark_on_a_screen_runs_or_reaches_a_command() -> None:
     strings = {
         found

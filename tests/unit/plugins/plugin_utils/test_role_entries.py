@@ -44,6 +44,7 @@ def test_a_file_with_two_texts_is_refused():
         resolved([{"path": "/a", "template": "a", "content": ""}], str)
 
 
+@pytest.mark.ci
 def test_the_role_finds_a_template_beside_the_playbook_and_needs_none_that_is_left_out(tmp_path):
     (tmp_path / "templates").mkdir()
     (tmp_path / "templates/a.j2").write_text("owner {{ service_owner }}\n")

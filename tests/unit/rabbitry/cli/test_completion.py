@@ -42,6 +42,7 @@ def test_other_shells_are_refused_by_name() -> None:
         completion.script("tcsh")
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(
     ("words", "said", "hint"),
     [

@@ -12,6 +12,7 @@ from tests.unit.shared.projects.user_machine import Machine, here
 from tests.unit.shared.projects.working import APP, PYTHON, needs, project, screen
 
 __all__ = ["here"]
+pytestmark = pytest.mark.ci
 
 MIDDLEWARE = 'MIDDLEWARE = ["noise.middleware.Noise"]'
 PYPROJECT = '[project]\nname = "shop"\ndependencies = ["celery"]\n'

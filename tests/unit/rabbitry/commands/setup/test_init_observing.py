@@ -15,6 +15,7 @@ from tests.unit.shared.projects.user_machine import Machine, here, servers
 from tests.unit.shared.projects.working import APP, PYTHON, needs, project, screen
 
 __all__ = ["here"]
+pytestmark = pytest.mark.ci
 
 COMPILER = {"build-essential", "pkg-config", "python3-dev"}
 

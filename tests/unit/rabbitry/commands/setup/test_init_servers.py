@@ -280,6 +280,7 @@ def test_a_project_without_secrets_gets_no_file_for_them(here):
     assert not (prod.root / "group_vars").exists()
 
 
+@pytest.mark.ci
 @pytest.mark.parametrize(("file", "indent"), [("prod.yml", 4), ("group_vars/prod.yml", 0)])
 @pytest.mark.parametrize("path", ["deploy/prod.txt", "/srv/prod.txt"])
 def test_a_relative_path_of_an_environment_begins_at_the_project(here, file, indent, path):
