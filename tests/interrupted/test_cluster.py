@@ -27,7 +27,8 @@ def three() -> Iterator[Three]:
 
 
 def is_whole(three: Three) -> bool:
-    return bool(three.inv("nodes", check=False).rc == 0)
+    """Fails with what `nodes` has printed if the cluster lacks a node or a queue's member."""
+    return bool(three.inv("nodes").rc == 0)
 
 
 def rolling_up(three: Three) -> Case:
