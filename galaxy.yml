@@ -1,6 +1,6 @@
 namespace: rabbitry
 name: stack
-version: 1.6.0
+version: 1.7.0
 readme: README.md
 authors:
   - The Rabbitry authors

@@ -16,7 +16,7 @@ jobs:
         with:
           # `deploy` looks for the running commit in the history.
           fetch-depth: 0
-      - run: pipx install git+https://github.com/YOUR/rabbitry@v1.6.0
+      - run: pipx install git+https://github.com/YOUR/rabbitry@v1.7.0
       - name: Write the ssh key
         env:
           KEY: ${{ secrets.SSH_KEY }}

@@ -11,7 +11,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y git procps python3-venv
       - uses: actions/checkout@v5
-      - run: python3 -m venv /opt/tool && /opt/tool/bin/pip install git+https://github.com/YOUR/rabbitry@v1.6.0
+      - run: python3 -m venv /opt/tool && /opt/tool/bin/pip install git+https://github.com/YOUR/rabbitry@v1.7.0
       - run: echo /opt/tool/bin >>"$GITHUB_PATH"
       # The folder is the application's own; the stack's is beside it.
       - run: mkdir /opt/stack && cd /opt/stack && rabbitry init && rabbitry new app ci --source "$GITHUB_WORKSPACE"

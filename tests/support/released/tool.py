@@ -19,7 +19,7 @@ from tests.support.terminal import TERMINAL
 PASSWORD = "open sesame"
 VENV = "/opt/tool"
 # The commit that was the release 1.0.0, and the number that this tree gets as the one after it.
-FIRST, NEXT = "e027e63d", "1.6.0"
+FIRST, NEXT = "e027e63d", "1.7.0"
 
 
 @dataclass(frozen=True)
