@@ -145,3 +145,9 @@ class TestRelease160(Steps):
     restarted = dict.fromkeys(
         CLIENTS, "its unit lifts the journal's limit, and a patch of Celery has changed"
     )
+
+
+@pytest.mark.long
+class TestRelease170(Steps):
+    commit = RELEASES[7]
+    restarted: ClassVar[dict[str, str]] = {}

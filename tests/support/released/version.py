@@ -9,7 +9,7 @@ from tests.support import repository
 from tests.support.checkout import CLONE, COMMIT, ORIGIN, Checkout
 from tests.support.hosts import Host
 
-RELEASES = ("d9e2aa8", "8e389a4b", "e0bcbb60", "3e815b14", "ae81309a", "07358207", "b126a127")
+RELEASES = ("d9e2aa8", "8e389a4b", "e0bcbb60", "3e815b14", "ae81309a", "07358207", "b126a127", "324b7b4f")
 """What these versions stored, every later one opens: docs/stored-data.md."""
 
 
