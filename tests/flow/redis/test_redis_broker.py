@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 
 import pytest
@@ -56,8 +57,11 @@ def test_a_task_is_called_and_the_schedule_is_known(alone: Checkout) -> None:
     worker = HostService(alone.host, "stack-worker-default")
     worker.stop()
     said = alone.inv("call", "sample.tasks.add", "1", "2", "--countdown", "1", check=False)
+    status = alone.inv("status", check=False).out
     worker.start()
     assert said.rc == 3 and "stays in queue default" in said.err
+    # Flower's connections are no consumers.
+    assert re.search(r"^! default +- +[1-9]\d* +0 +0 ", status, re.M), status
 
 
 def test_a_task_that_is_called_by_the_application_has_name_and_value(alone: Checkout) -> None:

@@ -39,17 +39,18 @@ class Redis:
 
     lists = {0: {"reports": 2, "invoices": 1}, 5: {"celery": 1}}  # noqa: RUF012
     database = 0
+    clients = "addr=127.0.0.1:1 name= age=60 idle=0 flags=b db=0 cmd=brpop"
 
     def call(self, *words):
         match words:
             case ("SELECT", number):
                 self.database = int(number)
             case ("CLIENT", "LIST"):
-                return "addr=127.0.0.1:1 name= age=60 idle=0 flags=b db=0 cmd=brpop"
+                return self.clients
             case ("LLEN", key):
                 return self.lists.get(self.database, {}).get(key, 0)
             case _:
-                assert words[0] in ("HLEN", "HVALS")
+                assert words[0] in ("HLEN", "HVALS", "LINDEX")
         return 0
 
 
@@ -71,6 +72,35 @@ def test_of_a_shared_broker_only_the_project_s_own_queues_are_judged(monkeypatch
     (record,) = flow.collect(question, answer, everywhere=True).values()
     assert {one["name"]: one["ready"] for one in answer["queues"]} == {"celery": 0, "reports": 2}
     assert [tuple(one.values()) for one in record["strays"]] == [("the virtual host `app`", "old", 3)]
+
+
+@pytest.mark.parametrize(
+    ("recorded", "client", "consumers"),
+    [
+        ([worker(has_stopped=True)], "name= idle=50 flags=N", 0),
+        ([worker(time=NOW - 100)], "name= idle=50 flags=N", 0),
+        ([worker()], "name= idle=50 flags=N", 1),
+        (None, "name= idle=50 flags=N", 1),
+        ([worker(time=NOW - 100)], "name=w@web1 idle=50 flags=N", 1),
+        ([], "name= idle=0 flags=b", 1),
+    ],
+    ids=["stopped", "killed", "busy without a name", "no record", "frozen", "an outside worker"],
+)
+def test_an_idle_connection_to_redis_is_no_consumer_without_a_worker(
+    monkeypatch, recorded, client, consumers
+):
+    app = replace(stack().app, task_outcomes=recorded is not None)
+    chosen = replace(Chosen.of(stack(), app), vhost=None, database=0)
+    question = Question(replace(stack(), apps=(app,)), SECRETS, "localhost", chosen=(chosen,))
+    monkeypatch.setattr(Redis, "clients", f"addr=127.0.0.1:1 {client} age=60 db=0 cmd=brpop")
+    monkeypatch.setattr(flow.time, "time", lambda: NOW)
+    monkeypatch.setattr(flow.redis, "master", lambda _: nullcontext(Redis()))
+    monkeypatch.setattr(flow.workers, "every", lambda *_: recorded)
+    answer = broker(ready=7)
+    flow.collect(question, answer, everywhere=False)
+    found = {one["name"]: (one["ready"], one["consumers"]) for one in answer["queues"]}
+    assert found["default"] == (7, consumers)
+    assert bool(answer["consumers"]) == bool(consumers)
 
 
 def test_the_chosen_broker_arrives_on_the_host():
