@@ -1,7 +1,5 @@
 """An application of which one task in fifty fails, and one kind of task always."""
 
-import random
-
 from celery import Celery
 
 app = Celery("shop")
@@ -10,7 +8,8 @@ VERSION = 0
 
 @app.task(name="shop.work")
 def work(number, more):
-    if random.random() < 0.02:
+    # Not at random: failures that come together by chance look like an outage, which excuses a release.
+    if number % 50 == 7:
         raise TimeoutError("the partner does not answer")
     if number % 10 == 0:
         broken.delay()

@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 SOURCE = "/srv/shop"
 SHOP = Path(__file__).with_name("shop.py").read_text()
-MISSPELT = "if random.random() <", "if rendom.random() <"
+MISSPELT = "if number % 50", "if nomber % 50"
 DECISIONS = {
     "stack_app_source": SOURCE,
     "stack_app_module": "shop",
@@ -82,8 +82,8 @@ def test_a_release_whose_every_task_raises_is_taken_back(shop):
     assert re.search(r"`shop.work` failed in \d+ of \d+ runs in .* \(before: \d+ of [\d,]+\)", said.text), (
         said
     )
-    assert "NameError: name 'rendom' is not defined, at shop.py:13 in work" in said.text
-    assert "if rendom.random() < 0.02:" in said.text and "shop.broken" not in said.text
+    assert "NameError: name 'nomber' is not defined, at shop.py:12 in work" in said.text
+    assert "if nomber % 50 == 7:" in said.text and "shop.broken" not in said.text
     failed = shop.failures()["shop.work", "NameError"]
     assert (
         f"complete, {failed['failed']:,} runs had an error" in said.text
@@ -105,7 +105,7 @@ def test_a_release_whose_every_task_raises_is_taken_back(shop):
 
 def test_the_failed_tasks_are_listed_and_sent_again(shop):
     said = shop.inv("tasks", "--failed").text
-    assert re.search(r"shop\.work +NameError +\d+ of", said) and "rendom.random()" in said
+    assert re.search(r"shop\.work +NameError +\d+ of", said) and "nomber % 50" in said
     assert shop.failures("broken").keys() == {("shop.broken", "NotImplementedError")}
     failed = shop.failures("NameError")["shop.work", "NameError"]
     one = failed["latest"]["id"]
