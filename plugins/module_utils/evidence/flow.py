@@ -93,16 +93,17 @@ def _count_in_redis(
     clients: int | None = None
     with suppress(Refused):  # the account of a managed Redis may not list clients
         record["readers"] = clients = queues.count_readers(session, chosen.database, steps)
-    recorded = [worker for worker in (NO_FLOW | record)["workers"] if not worker["is_silent"]]
     if not app.servers_only:
         names = (one["name"] for one in broker["queues"] if one["vhost"] == app.vhost and one["ready"])
         ages = {name: queues.oldest_age(session, chosen.client.lists(name)) for name in names}
         record["oldest"] = {name: age for name, age in ages.items() if age is not None}
-        if clients == 0 and "workers" in record and not recorded:
-            # No worker is alive, so the idle connections without a name are Flower's, not a busy worker's.
+        if clients == 0 and record.get("workers") == []:
+            # Without a worker, the idle connections that have no name are Flower's.
+            # A silent worker still counts: its task may hold the GIL.
             listed = (one for one in broker["queues"] if one["vhost"] == app.vhost)
             _replace(app, broker, [{**one, "consumers": 0} for one in listed], record, is_stray=False)
         return
+    recorded = [worker for worker in (NO_FLOW | record)["workers"] if not worker["is_silent"]]
     taken = [name for worker in recorded for name in worker["queues"]]
     # Without a record each client may be a worker of any queue; without the clients too, one is assumed.
     strangers = int("workers" not in record) if clients is None else max(0, clients - len(recorded))

@@ -78,13 +78,14 @@ def test_of_a_shared_broker_only_the_project_s_own_queues_are_judged(monkeypatch
     ("recorded", "client", "consumers"),
     [
         ([worker(has_stopped=True)], "name= idle=50 flags=N", 0),
-        ([worker(time=NOW - 100)], "name= idle=50 flags=N", 0),
+        ([worker(time=NOW - 4000)], "name= idle=50 flags=N", 0),
+        ([worker(time=NOW - 100)], "name= idle=50 flags=N", 1),
         ([worker()], "name= idle=50 flags=N", 1),
         (None, "name= idle=50 flags=N", 1),
         ([worker(time=NOW - 100)], "name=w@web1 idle=50 flags=N", 1),
         ([], "name= idle=0 flags=b", 1),
     ],
-    ids=["stopped", "killed", "busy without a name", "no record", "frozen", "an outside worker"],
+    ids=["stopped", "long gone", "silent", "busy", "no record", "frozen with a name", "an outside worker"],
 )
 def test_an_idle_connection_to_redis_is_no_consumer_without_a_worker(
     monkeypatch, recorded, client, consumers
