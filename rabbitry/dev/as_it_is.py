@@ -279,12 +279,14 @@ class AsItIs:
 
     def _with_loader(self, given: Mapping[str, str]) -> dict[str, str]:
         """Return `given` plus the variables by which Celery imports dev_loader.py."""
+        stack = self.place.stack
         included = [*filter(None, [given.get("CELERY_WORKER_INCLUDE")]), f"{PACKAGE}.dev_include"]
         return {
             **given,
             **({"RABBITRY_OWN_LOADER": given["CELERY_LOADER"]} if "CELERY_LOADER" in given else {}),
             "CELERY_LOADER": f"{PACKAGE}.dev_loader:loader",
             "CELERY_WORKER_INCLUDE": ",".join(included),
+            **({"RABBITRY_CONFIRMS": "yes"} if stack.has_amqp and not stack.found else {}),
             "RABBITRY_DEV": str(self.place.run),
             "PYTHONPATH": f"{given['PYTHONPATH']}{os.pathsep}{self.place.run}",
         }

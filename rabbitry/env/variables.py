@@ -84,11 +84,11 @@ def for_own_project(stack: Stack, description: Description, broker: OwnBroker | 
     return {name: value for name, value in sorted((stated | addresses).items()) if value}
 
 
-def for_client(stack: Stack, description: Description) -> dict[str, str]:
+def for_client(stack: Stack, description: Description, *, is_file: bool = False) -> dict[str, str]:
     """The variables for a program that sends tasks.
 
-    Rabbitry's loader is named only where it gives something to a sender: a `.env` file that a program reads
-    itself cannot put that module on Python's path.
+    A program may read a `.env` file itself, which cannot put Rabbitry's loader on Python's path. So with
+    `is_file` the loader is named only where a sender cannot work without it.
     """
     every = localized(stack, description)
     release = f"{description.home}/current"
@@ -97,7 +97,7 @@ def for_client(stack: Stack, description: Description) -> dict[str, str]:
         for part in every["PYTHONPATH"].split(":")
         if part not in (release, f"{release}/src")
     )
-    with_loader = _needs_loader(every)
+    with_loader = _needs_loader(every) or (stack.has_amqp and not is_file)
     return {
         name: value
         for name, value in sorted(every.items())
@@ -108,7 +108,7 @@ def for_client(stack: Stack, description: Description) -> dict[str, str]:
 def _needs_loader(variables: Mapping[str, str]) -> bool:
     settings = json.loads(variables["RABBITRY_SETTINGS"])
     is_plain = variables["RABBITRY_DEFAULTS"] == "celery" and variables["RABBITRY_QUEUE_TYPE"] == "classic"
-    is_for_workers = all(name.startswith("worker_") for name in settings)
+    is_for_workers = all(name.startswith("worker_") or name.endswith(".confirm_publish") for name in settings)
     return not (is_plain and is_for_workers and variables["RABBITRY_OWN_QUEUES"])
 
 

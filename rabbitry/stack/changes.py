@@ -29,6 +29,7 @@ EFFECTS = {
     "broker_url": "Tasks go through the stack's broker, and not through the one that your code names",
     "result_backend": "Results go to the stack's Redis, and not to the backend that your code names",
     "stored results": "Redis stores results {}, though your code names no backend; `settings` turns that off",
+    "broker_transport_options.confirm_publish": "`delay()` raises an error unless the broker has the task",
     "task_acks_late": "A task that is interrupted runs again, so it may run twice",
     "broker_transport_options.visibility_timeout": "A task that a worker holds for over {} runs twice",
     "task_time_limit": "A task without a time limit of its own is killed after {}",

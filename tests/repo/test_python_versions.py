@@ -111,7 +111,7 @@ def test_what_dev_loads_has_no_form_that_python_3_8_lacks() -> None:
 
 
 def test_what_dev_loads_is_imported_without_packages_that_celery_does_not_bring() -> None:
-    known = {*sys.stdlib_module_names, "billiard", "celery", "kombu"}
+    known = {*sys.stdlib_module_names, "amqp", "billiard", "celery", "kombu"}
     others = [
         f"{path}: {name}"
         for path in loaded_by_dev()

@@ -3,6 +3,7 @@
 It lets workers and beat answer `call`, `schedule` and `status`, and tell `dev` what the application uses.
 The folder RABBITRY_DEV has that report as `dev` knows it, in EXPECTED. The first worker (RABBITRY_FIRST)
 leaves a report that differs in FOUND, and waits: `dev` answers with the file GO_ON, or ends the worker.
+With RABBITRY_CONFIRMS, tasks are sent with publisher confirms.
 """
 
 from __future__ import annotations
@@ -40,6 +41,8 @@ def loader(app: Any) -> Any:
     from celery.loaders import get_loader_cls
 
     connect()
+    if "RABBITRY_CONFIRMS" in os.environ:
+        import_module("rabbitry_patches").patch_for_dev(app)
     # `default` is the application of a command without `-A`, whose settings are in celeryconfig.py.
     usual = "default" if app.main == "default" else type(app).loader_cls or "app"
     return get_loader_cls(os.environ.get("RABBITRY_OWN_LOADER") or usual)(app=app)

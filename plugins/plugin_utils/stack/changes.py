@@ -26,13 +26,14 @@ Reason = tuple[str, str]
 KEPT: Reason = ("as earlier releases had it; `celery` ends that", "stack_app_defaults")
 TWICE: Reason = ("late acknowledgement: a task may run twice", "stack_acknowledge")
 LIMITED: Reason = ("for tasks without a limit of their own", "stack_longest_task")
-QUORUM: Reason = ("quorum queues outlive a broker of a cluster", "stack_queue_type")
+QUORUM: Reason = ("quorum queues survive a lost broker and a power cut", "stack_queue_type")
 WORKERS: Reason = ("the inventory says so", "stack_workers")
 REASONS: dict[str, Reason] = {
     **dict.fromkeys(LATE, TWICE),
     **dict.fromkeys(ENCRYPTION, ("the server's certificate is checked", "stack_tls")),
     **dict.fromkeys(BROKER_FAILOVER, ("a client soon leaves a broker that is down", "")),
     **dict.fromkeys(("task_time_limit", "task_soft_time_limit"), LIMITED),
+    CONFIRMS: ("a send fails unless the broker has taken the task", ""),
     VISIBILITY: ("a task that is held for longer runs twice", "stack_longest_countdown"),
     "worker_prefetch_multiplier": ("the inventory says so", "stack_prefetch"),
     "worker_send_task_events": ("Flower shows each task", "stack_task_records"),
@@ -125,10 +126,8 @@ def _reason(name: str, app: App) -> Reason:
         return "the inventory says so", "stack_app_environment"
     if name in REASONS:
         return REASONS[name]
-    if app["acknowledge"] == "late" and name in (CONFIRMS, DEDUPLICATES):
+    if app["acknowledge"] == "late" and name == DEDUPLICATES:
         return TWICE
-    if name == CONFIRMS and app["defaults"] != STACK:
-        return "a send fails unless the broker has taken the task", ""
     if app["defaults"] == STACK:
         return KEPT
     if name in SENTINELS:

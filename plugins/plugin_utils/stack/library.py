@@ -13,6 +13,7 @@ SHARED = {
     "rabbitry_masking.py": "masking.py",
     "rabbitry_record_format.py": "outcomes/record_format.py",
 }
+IMPORTED_BY_LOADER = ("rabbitry_patches.py", "rabbitry_sending.py")
 # A change of any other file restarts workers and Flower too.
 ONLY_FOR_BEAT = tuple(
     f"rabbitry_{name}.py" for name in ("beat", "beat_command", "entries", "redbeat", "schedule")
@@ -26,7 +27,7 @@ def sources() -> dict[str, Path]:
     A process may start while they are written, so those that others import come first.
     """
     shared = {name: COLLECTION / "plugins/module_utils" / path for name, path in SHARED.items()}
-    own = sorted(FOLDER.glob("*.py"), key=lambda path: (path.name != "rabbitry_patches.py", path.name))
+    own = sorted(FOLDER.glob("*.py"), key=lambda path: (path.name not in IMPORTED_BY_LOADER, path.name))
     return shared | {path.name: path for path in own}
 
 

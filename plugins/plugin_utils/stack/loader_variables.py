@@ -39,7 +39,7 @@ def celery_loader_variables(
     or empty. `scheduler` is that of beat. `limits_dead_letters` is only recorded, for other checkouts.
     """
     follows_celery = defaults == CELERY
-    settings = given_settings(document["settings"], follows_celery, queue_type, acknowledge)
+    settings = given_settings(document["settings"], follows_celery, acknowledge)
     return {
         **({} if follows_celery else {"CELERY_CONFIG_MODULE": "stack_settings"}),
         "CELERY_LOADER": "rabbitry_loader:Loader",
@@ -55,26 +55,20 @@ def celery_loader_variables(
     }
 
 
-def given_settings(
-    offered: Mapping[str, Any], follows_celery: bool, queue_type: str, acknowledge: str
-) -> dict[str, Any]:
+def given_settings(offered: Mapping[str, Any], follows_celery: bool, acknowledge: str) -> dict[str, Any]:
     """Select from the `offered` Celery settings those that the stack's loader gives an application that does
     not set them itself. A name `a.b` is the key `b` of the setting `a`.
     """
     flat = dict(offered)
     for name in (TRANSPORT, RESULTS):
         flat |= {f"{name}.{key}": value for key, value in (flat.pop(name, None) or {}).items()}
-    names = [*ENCRYPTION, VISIBILITY, *(SENTINELS if SENTINELS[0] in flat else ())]
+    names = [*ENCRYPTION, CONFIRMS, VISIBILITY, *(SENTINELS if SENTINELS[0] in flat else ())]
     if follows_celery:
         names += [*BROKER_FAILOVER, *(name for name, usual in ASKED.items() if flat.get(name) != usual)]
     elif VISIBILITY in flat:
         names += [name for name in flat if name.startswith(TRANSPORT)]
-    # Without confirms a cluster silently drops what is sent to a queue whose node is down, and a quorum queue
-    # can lose the last messages of a channel that is closed.
-    if BROKER_FAILOVER.keys() <= flat.keys() or (follows_celery and queue_type == "quorum"):
-        names.append(CONFIRMS)
     if acknowledge == "late":
-        names += [*LATE, CONFIRMS, "worker_deduplicate_successful_tasks"]
+        names += [*LATE, "worker_deduplicate_successful_tasks"]
     early = dict.fromkeys(LATE, False) if acknowledge == "early" and not follows_celery else {}
     return {name: flat[name] for name in names if name in flat} | early
 

@@ -19,6 +19,12 @@ from rabbitry.stack.model import Stack
 
 FORMATS = ("sh", "fish", "dotenv", "json")
 
+# docs/reference/sending.md has the same line.
+CONFIRMS = (
+    'app.conf.update(task_publish_retry=False, broker_transport_options={"confirm_publish": True, '
+    '"read_timeout": 5, "write_timeout": 5})'
+)
+
 
 def env(environment: Environment, app: str = "", format: str = "sh", as_json: bool = False) -> None:
     """Print an application's variables, with paths and addresses of this machine; no host is asked.
@@ -34,7 +40,7 @@ def env(environment: Environment, app: str = "", format: str = "sh", as_json: bo
     if membership.run_as_it_is(environment, stack.app):
         given = variables.for_own_project(stack, described, own_broker.read(environment, stack.app.name))
     else:
-        given = variables.for_client(stack, described)
+        given = variables.for_client(stack, described, is_file=format == "dotenv" and not as_json)
     _close_to_others()
     if as_json or format == "json":
         report.foreign(json.dumps({"schema": 1, "app": stack.app.name, "variables": given}, indent=2))
@@ -49,6 +55,8 @@ def env(environment: Environment, app: str = "", format: str = "sh", as_json: bo
         given[variables.EXPORTED] = " ".join(given)
         write = formats.fish if format == "fish" else formats.sh
         report.foreign("\n".join(write(given, filter(str.isidentifier, stale))))
+    if stack.has_amqp and not stack.found and ("CELERY_LOADER" not in given or sys.stdout.isatty()):
+        report.note(f"A sender that gets only the URLs needs this line, or it can lose tasks:\n  {CONFIRMS}")
     for host, command in connect.tunnel_commands(environment, stack):
         report.note(f"To use the URLs of {host} from this machine, keep this tunnel open:\n  {command}")
 

@@ -110,7 +110,7 @@ def copies_of_queues(setup, late):
 
 
 def confirms(setup, late):
-    return late.sent["is_confirmed"] and setup.sent["is_confirmed"] == setup.is_cluster
+    return late.sent["is_confirmed"] and setup.sent["is_confirmed"]
 
 
 def dead_letters(setup, late):

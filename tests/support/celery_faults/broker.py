@@ -2,14 +2,14 @@
 
 import struct
 from collections import deque
-from contextlib import nullcontext
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 import amqp
 from amqp import spec
 from amqp.serialization import dumps, loads
 
-NO_ROUTE, RESOURCE_LOCKED, NOT_ALLOWED = 312, 405, 530
+NO_ROUTE, RESOURCE_LOCKED, PRECONDITION_FAILED, NOT_ALLOWED = 312, 405, 406, 530
 # Requests that are answered by the next method of their class, with these fields.
 ANSWERS = {
     spec.Connection.Open: ("s", [""]),
@@ -26,7 +26,7 @@ ANSWERS = {
 
 
 class Endless(BaseException):
-    """A client has sent a refused message again and again."""
+    """A client has sent a refused message again and again, or waits for a blocked broker without a limit."""
 
 
 @dataclass
@@ -47,6 +47,10 @@ class Cluster:
         self.version = "4.2.0"
         self.is_prefetch_global = None  # in the last request for a prefetch
         self.down = set()
+        self.refusals = 0  # of further connections
+        self.has_alarm, self.blocked = False, []  # the sockets that have sent a message in it
+        self.unconfirmed = 0  # further messages that get no answer
+        self.inequivalent = set()  # queues whose declaration fails
         self.refusing = set()  # exchanges with a queue on a node that is down
         self.queues = {}  # {name of a queue that is not durable: its node}
         self.bindings = set()  # (queue, routing key)
@@ -57,6 +61,13 @@ class Cluster:
         self.consumers = {}  # of that queue, by tag
         amqp.Connection.Transport = lambda _, host, *args, **options: Socket(self, host.partition(":")[0])
 
+    def end_alarm(self):
+        self.has_alarm = False
+        while self.blocked:
+            socket = self.blocked.pop()
+            socket.send(0, spec.Connection.Unblocked, "", [])
+            socket.send(1, spec.Basic.Ack, "Lbb", [1, False, False])
+
     def held(self, *, also_cancelled=True):
         """The unacknowledged tasks. When a node is lost, those of cancelled consumers stay with it."""
         return sum(len(one.held) for one in self.consumers.values() if also_cancelled or not one.is_cancelled)
@@ -65,7 +76,7 @@ class Cluster:
 class Socket:
     """One connection to a node."""
 
-    connected = False
+    connected, timeout = False, None
 
     def __init__(self, cluster, node):
         self.cluster, self.node = cluster, node
@@ -73,7 +84,8 @@ class Socket:
         self.prefetch, self.deliveries = 0, 0
 
     def connect(self):
-        if self.node in self.cluster.down:
+        self.cluster.refusals -= 1
+        if self.node in self.cluster.down or self.cluster.refusals >= 0:
             raise ConnectionRefusedError(self.node)
         self.connected = True
         self.cluster.connects.append(self.node)
@@ -87,12 +99,14 @@ class Socket:
     def close(self):
         self.connected = False
 
+    @contextmanager
     def having_timeout(self, seconds):
-        return nullcontext()
+        self.timeout = seconds
+        yield
 
     def read_frame(self):
         if not self.frames:
-            raise TimeoutError
+            raise Endless if self.timeout is None and self in self.cluster.blocked else TimeoutError
         return self.frames.popleft()
 
     def send(self, channel, method, fields, values):
@@ -107,8 +121,12 @@ class Socket:
                 self.answer(channel, struct.unpack_from(">HH", payload), payload)
 
     def answer(self, channel, method, payload):
+        if self in self.cluster.blocked and method != spec.Basic.Publish:
+            return
         if method == spec.Confirm.Select:
             self.confirming.add(channel)
+        elif method == spec.Channel.Open:
+            self.confirming.discard(channel)
         elif method in (spec.Queue.Bind, spec.Queue.Unbind):
             _, queue, _, key = loads("Bsss", payload, 4)[0]
             change = self.cluster.bindings.add if method == spec.Queue.Bind else self.cluster.bindings.discard
@@ -179,7 +197,9 @@ class Socket:
         self.frames.append((3, channel, body))
 
     def declare(self, channel, name, durable):
-        if not durable and self.cluster.queues.setdefault(name, self.node) in self.cluster.down:
+        if name in self.cluster.inequivalent:
+            self.send(channel, spec.Channel.Close, "BsBB", [PRECONDITION_FAILED, name, *spec.Queue.Declare])
+        elif not durable and self.cluster.queues.setdefault(name, self.node) in self.cluster.down:
             self.send(channel, spec.Channel.Close, "BsBB", [RESOURCE_LOCKED, name, *spec.Queue.Declare])
         else:
             self.send(channel, spec.Queue.DeclareOk, "sll", [name, 0, 0])
@@ -189,5 +209,9 @@ class Socket:
         self.cluster.published.append((exchange, confirmed))
         if refused and self.cluster.published.count((exchange, True)) > 5:
             raise Endless
-        if confirmed:
+        self.cluster.unconfirmed -= 1
+        if self.cluster.has_alarm and self not in self.cluster.blocked:
+            self.cluster.blocked.append(self)
+            self.send(0, spec.Connection.Blocked, "s", ["low on disk"])
+        elif confirmed and not self.cluster.has_alarm and self.cluster.unconfirmed < 0:
             self.send(channel, spec.Basic.Nack if refused else spec.Basic.Ack, "Lbb", [1, False, False])

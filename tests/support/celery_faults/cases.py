@@ -24,10 +24,14 @@ CLUSTER = {
 # {patch: (what its scene in scenes.py returns without the patch, and with it)}
 FAULTS = {
     "refused_commands": ("refused", "sent 1 by q2"),
+    "confirm_timeout": (
+        "hangs",
+        ["is not confirmed, and may still run once", *["was not sent"] * 2, "sent", 2],
+    ),
+    "waiting_sends": ("lost", "sent"),
     "sentinel_port": ([6379, 6379], [6380, 6379]),
     "result_retries": (["lost", "lost"], ["stored", "lost"]),
     "delivery_limit": ([30, []], [20, []]),
-    "unconfirmed_events": ([True, True, True], [False, True, True]),
     "gathered_events": ([10, 10], [0, 1]),
     "countdown_prefetch": (8, 20),
     "short_mingle": ([True, True, True], [False, True, True]),
@@ -41,13 +45,26 @@ FAULTS = {
     "quorum_prefetch": (True, False),
     "shared_lock": (False, True),
 }
+# {another scene of sending.py: what it returns}
+SENDS = {
+    "closing_in_an_alarm": "is not confirmed, and may still run once",
+    "silent_broker": ["is not confirmed, and may still run once", "sent", 2],
+    "after_a_channel_error": ["sent", True],
+    "options_assigned_late": [True, False],
+    "own_retry_policy": "lost",
+    "no_retry": "lost",
+    "full_queue": True,
+    "reply_in_an_alarm": "hangs",
+}
 CASES = {
+    **{name: (name, {}) for name in SENDS},
     **{name: (name, {}) for name in FAULTS},
     **{f"{name} off": (name, {SWITCH: name}) for name in FAULTS},
     **{
         name: (name, {})
         for name in ("refused_messages", "last_events", "settings_read_twice", "only_settings")
     },
+    "unconfirmed_events": ("unconfirmed_events", {}),
     **{name: (name, {}) for name in ("lost_host", "backlog_after_countdowns")},
     "lost_host, RabbitMQ 3.10": ("lost_host", {"RABBITMQ": "3.10.8"}),
     "own_transport": ("own_transport", {}),

@@ -38,6 +38,10 @@ class EachPatch:
             assert (without["seen"], patched["seen"]) == FAULTS[name]
         assert [line for line in patched["log"] if "hint:" in line] == []
 
+    @pytest.mark.parametrize("scene", cases.SENDS)
+    def test_a_send_waits_only_in_a_worker_and_as_the_application_allows(self, told, scene):
+        assert told[scene]["seen"] == cases.SENDS[scene]
+
     def test_no_countdown_task_stays_with_a_lost_host(self, told):
         assert told["lost_host"]["seen"] == [20, 0]
 
@@ -47,6 +51,9 @@ class EachPatch:
     def test_the_prefetch_falls_again_as_countdown_tasks_end(self, told):
         most, in_the_end, cancelled = told["backlog_after_countdowns"]["seen"]
         assert most <= 16 and (in_the_end, cancelled) == (8, 0)
+
+    def test_only_a_task_waits_for_its_confirm(self, told):
+        assert told["unconfirmed_events"]["seen"] == [False, False, True]
 
     def test_a_refused_task_is_still_an_error(self, told):
         assert told["refused_messages"]["seen"] == ["", "tasks"]

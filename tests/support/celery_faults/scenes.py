@@ -19,6 +19,7 @@ import celery
 import celery.apps.worker
 import kombu
 import redis
+import sending
 from amqp.exceptions import MessageNacked, ResourceLocked
 from broker import Cluster, Endless
 from celery.utils.imports import symbol_by_name
@@ -116,7 +117,7 @@ def delivery_limit(cluster):
 
 def unconfirmed_events(cluster):
     """Whether a confirm is waited for: of the worker's event, of a task's own event, of a task."""
-    app = shop()
+    app = shop(event_exchange="audit")
     events(worker(app)).send("worker-heartbeat")
     with app.events.default_dispatcher() as own:
         own.send("task-progress")
@@ -349,7 +350,7 @@ def play(case):
     handler.emit = lambda record: LOG.append(record.getMessage())
     logging.getLogger("rabbitry_patches").addHandler(handler)
     logging.getLogger("rabbitry_patches").setLevel(logging.INFO)
-    seen = globals()[scene](Cluster())
+    seen = (globals().get(scene) or getattr(sending, scene))(Cluster())
     applied = getattr(sys.modules.get("rabbitry_patches"), "applied", ())
     return {"seen": seen, "applied": sorted(applied), "log": LOG, "celery": celery.VERSION[:3]}
 

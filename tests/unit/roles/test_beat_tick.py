@@ -124,6 +124,40 @@ def test_a_clock_that_is_put_back_does_not_silence_the_schedule(
     scheduler.close()
 
 
+@pytest.mark.parametrize(("waited", "is_due"), [(-1.0, True), (60.0, False)])
+def test_a_run_that_waits_for_the_broker_at_a_stop_is_due_for_the_next_beat(
+    rabbitry_beat: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, waited: float, is_due: bool
+) -> None:
+    def stop(*_: object, **__: object) -> None:
+        scheduler.close()
+        raise SystemExit
+
+    app = shop(beat_schedule={"own": {"task": "shop.sell", "schedule": 60.0}})
+    scheduler = rabbitry_beat.scheduler(app, schedule_filename=str(tmp_path / "schedule"))
+    scheduler.schedule["own"].last_run_at -= timedelta(minutes=2)
+    scheduler._last_sync = time.monotonic()
+    monkeypatch.setattr(rabbitry_beat, "WAITING", waited)
+    monkeypatch.setattr(app, "send_task", stop)
+    with pytest.raises(SystemExit):
+        scheduler.tick()
+    following = rabbitry_beat.scheduler(app, schedule_filename=str(tmp_path / "schedule"))
+    assert following.schedule["own"].is_due().is_due == is_due
+    following.close()
+
+
+def test_beat_sends_a_run_without_asking_the_result_backend(
+    rabbitry_beat: ModuleType, tmp_path: Path
+) -> None:
+    app = shop(beat_schedule={"own": {"task": "shop.sell", "schedule": 60.0}})
+    backends = importlib.import_module("celery.backends.redis")
+    app._backend = backend = backends.RedisBackend(app=app, url="redis://r1")
+    backend.result_consumer = Mock()
+    scheduler = rabbitry_beat.scheduler(app, schedule_filename=str(tmp_path / "schedule"))
+    assert scheduler.apply_async(scheduler.schedule["own"], advance=False).backend is backend
+    backend.result_consumer.consume_from.assert_not_called()
+    scheduler.close()
+
+
 def test_a_schedule_that_is_a_table_gets_no_row_of_ours(rabbitry_beat: ModuleType) -> None:
     beat = importlib.import_module("celery.beat")
     rows: list[str] = []

@@ -28,8 +28,7 @@ OF_A_WORKER = sorted(
 )
 # {patch: a statement that takes away what the patch relies on}
 MOVED = {
-    "refused_commands": "import amqp; del amqp.Channel.basic_publish_confirm;"
-    "amqp.Connection.confirm_publish = property(lambda _: False, lambda *_: None)",
+    "waiting_sends": "from celery.app.amqp import AMQP; del AMQP._create_task_sender",
     "sentinel_port": "del redis.Sentinel.discover_master",
     "delivery_limit": "from celery.worker.request import Request; del Request._context",
     "gathered_events": "import kombu.asynchronous; del kombu.asynchronous.Hub.call_later",
@@ -43,7 +42,7 @@ CASES = {
     "worker, one host": ("a_worker", ONE_HOST),
     "web": ("a_web_server", {"CELERY_RESULT_BACKEND": ONE_HOST["CELERY_RESULT_BACKEND"]}),
     "web, one host": ("a_web_server", ONE_HOST),
-    "web, managed": ("a_web_server", {**ONE_HOST, "CELERY_BROKER_URL": "amqps://app@q1/shop"}),
+    "web, no RabbitMQ": ("a_web_server", {**ONE_HOST, "CELERY_BROKER_URL": "memory://"}),
     "all off": ("a_worker", {SWITCH: "all"}),
     "two off": ("a_worker", {SWITCH: "Command-Queue, gathered_events"}),
     "misspelt": ("a_worker", {SWITCH: "comand_queue"}),
@@ -73,9 +72,9 @@ class TestThisCelery(EachPatch):
         ("worker", OF_A_WORKER),
         ("worker, own loader", OF_A_WORKER),
         ("worker, one host", {*OF_A_WORKER} - {"sentinel_port", *FOR_QUORUM}),
-        ("web", ["refused_commands", "short_countdowns"]),
-        ("web, managed", ["refused_commands"]),
-        ("web, one host", []),
+        ("web", ["confirm_timeout", "refused_commands", "short_countdowns"]),
+        ("web, one host", ["confirm_timeout", "refused_commands"]),
+        ("web, no RabbitMQ", []),
         ("all off", []),
         ("two off", {*OF_A_WORKER} - {"command_queue", "gathered_events"}),
         ("misspelt", OF_A_WORKER),

@@ -12,10 +12,12 @@ from pathlib import Path
 from typing import Any
 
 import rabbitry_entries
+import rabbitry_patches
 import rabbitry_redbeat
 import rabbitry_schedule
 from celery import Celery
-from celery.beat import Scheduler
+from celery.beat import PersistentScheduler, Scheduler
+from celery.result import denied_join_result
 from celery.signals import beat_init
 from celery.utils.imports import load_extension_class_names, symbol_by_name
 from celery.utils.time import maybe_make_aware
@@ -24,6 +26,8 @@ from rabbitry_probe import announce, refresh, send_tick, withdraw
 
 # Seconds between two ticks.
 TICK = 5.0
+# Seconds after which a send counts as waiting for the broker.
+WAITING = 1.0
 
 # By this a command line is that of a beat which Rabbitry started.
 SCHEDULER = "rabbitry_beat:scheduler"
@@ -58,6 +62,7 @@ def come_back(entry: Any) -> None:
 
 def scheduler(app: Celery, **arguments: object) -> Scheduler:
     """Make the scheduler that `app` configures; for `celery beat -S rabbitry_beat:scheduler`."""
+    rabbitry_patches.patch_service(app)
     aliases = dict(load_extension_class_names("celery.beat_schedulers"))
     shared = rabbitry_redbeat.wanted()
     chosen = rabbitry_redbeat.scheduler_of(app) if shared else app.conf.beat_scheduler
@@ -76,6 +81,7 @@ def scheduler(app: Celery, **arguments: object) -> Scheduler:
         rabbitry_record = rabbitry_entries.Record()
         rabbitry_turns = rabbitry_redbeat.Turns()
         ticks = 0.0  # the next one is due then, by the monotonic clock
+        rabbitry_sending: tuple[Any, float] | None = None  # the entry that is being sent, and since when
 
         def setup_schedule(self) -> None:
             super().setup_schedule()
@@ -83,10 +89,23 @@ def scheduler(app: Celery, **arguments: object) -> Scheduler:
 
         def apply_async(self, entry: Any, *args: object, **kwargs: object) -> object:
             lock = rabbitry_redbeat.holding(self) if shared else nullcontext()
-            with lock, self.rabbitry_record.sending(entry.name):
-                sent = super().apply_async(entry, *args, **kwargs)
+            self.rabbitry_sending = entry, time.monotonic()
+            try:
+                # Celery would subscribe to the result first, and lose the run while Redis is away.
+                with lock, self.rabbitry_record.sending(entry.name), denied_join_result():
+                    sent = super().apply_async(entry, *args, **kwargs)
+            finally:
+                self.rabbitry_sending = None
             refresh()
             return sent
+
+        def close(self) -> None:
+            if self.rabbitry_sending and isinstance(self, PersistentScheduler):
+                entry, since = self.rabbitry_sending
+                if time.monotonic() - since > WAITING:
+                    # Celery has counted the run already. The next beat must find it due.
+                    self.schedule[entry.name] = entry
+            super().close()
 
         def tick(self, *args: object, **kwargs: object) -> float:
             if shared and self.lock is None:

@@ -29,6 +29,7 @@ OFFERED = "stack_settings"
 CLASSIC = {"x-max-priority", "x-queue-mode"}
 TYPE = "x-queue-type"
 SENTINELS = "result_backend_transport_options.sentinel_kwargs"
+CONFIRMS = "broker_transport_options.confirm_publish"
 # The header with the time at which a task was sent, in seconds since 1970.
 SENT = "rabbitry_sent"
 
@@ -46,6 +47,8 @@ class Loader(AppLoader):
         self.gives_queues = True
         # An application has its loader before its first connection.
         rabbitry_patches.patch_client()
+        if CONFIRMS in stack_settings():
+            import_module("rabbitry_sending").confirm_by_default(self.app)
         if records_outcomes():
             before_task_publish.connect(stamp, weak=False)
         if TRANSPORT_ALIASES["amqps"].startswith("kombu."):
@@ -109,9 +112,12 @@ class Loader(AppLoader):
         return given
 
     def on_worker_init(self) -> None:
-        """Turn off what needs a result backend if there is none, and the task log if that is asked for."""
+        """Prepare a worker or beat: its sends wait for the broker, what needs a result backend is turned off
+        if there is none, and so is the task log if that is asked for.
+        """
         from celery.backends.base import DisabledBackend
 
+        rabbitry_patches.patch_service(self.app)
         conf = self.app.conf
         if conf.get("worker_deduplicate_successful_tasks") and isinstance(self.app.backend, DisabledBackend):
             # Celery would ask the missing backend about each redelivered task, and fail it.

@@ -19,11 +19,9 @@ from operator import attrgetter
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
-from urllib.parse import urlsplit
 from uuid import uuid4
 
 SWITCH = "RABBITRY_PATCHES_OFF"
-LOOPBACK = ("127.0.0.1", "::1", "localhost")
 # Seconds for which events of tasks gather.
 GATHERING = 0.2
 # Celery's own limit is 24, the events of eight tasks.
@@ -32,6 +30,7 @@ EVENTS_PER_MESSAGE = 600
 logger = logging.getLogger(__name__)
 # The names of the patches that this process has.
 applied: set[str] = set()
+event_exchanges = {"celeryev"}
 
 
 @dataclass(frozen=True)
@@ -101,43 +100,54 @@ def switched_off() -> set[str]:
     return names
 
 
-def patch_client() -> None:
+def patch_client(is_amqp: bool = False) -> None:
     """Apply the patches that any process of a Celery application needs on this stack."""
-    if may_be_a_cluster(os.environ.get("CELERY_BROKER_URL", "")) and refused_commands.name not in applied:
-        refused_commands.apply()
+    wanted = [refused_commands, confirm_timeout] if is_amqp or has_amqp() else []
     results = os.environ.get("CELERY_RESULT_BACKEND") or os.environ.get("RABBITRY_RESULT_BACKEND", "")
-    if results.startswith("sentinel://") and sentinel_port.name not in applied:
-        sentinel_port.apply()
-    for one in (missing_queues, short_countdowns) if has_quorum_queues() else ():
+    wanted += [sentinel_port] if results.startswith("sentinel://") else []
+    wanted += [missing_queues, short_countdowns] if has_quorum_queues() else []
+    for one in wanted:
         if one.name not in applied:
             one.apply()
 
 
+def patch_service(app: Any) -> None:
+    """Apply the patches that beat, a worker and each child process of a worker need."""
+    event_exchanges.add(app.conf.event_exchange)
+    if waiting_sends.name not in applied:
+        waiting_sends.apply(app)
+
+
+def patch_for_dev(app: Any) -> None:
+    """Give an application that `dev` runs as it is publisher confirms, and only the patches for those."""
+    from celery import signals
+
+    import_module("rabbitry_sending").confirm_by_default(app)
+    patch_client(is_amqp=True)
+    for signal in (signals.celeryd_init, signals.worker_process_init, signals.beat_init):
+        signal.connect(lambda **_: patch_service(app), weak=False)
+
+
+def has_amqp() -> bool:
+    return os.environ.get("CELERY_BROKER_URL", "").startswith(("amqp", "pyamqp"))
+
+
 def has_quorum_queues() -> bool:
     """Whether the stack has given the application quorum queues."""
-    is_amqp = os.environ.get("CELERY_BROKER_URL", "").startswith(("amqp", "pyamqp"))
-    return is_amqp and os.environ.get("RABBITRY_QUEUE_TYPE") == "quorum"
-
-
-def may_be_a_cluster(url: str) -> bool:
-    """Whether a broker URL may lead to a RabbitMQ cluster: it is AMQP, and not a single loopback address."""
-    with suppress(ValueError):  # kombu says what is wrong with the URL
-        return url.startswith(("amqp", "pyamqp")) and (";" in url or urlsplit(url).hostname not in LOOPBACK)
-    return False
+    return has_amqp() and os.environ.get("RABBITRY_QUEUE_TYPE") == "quorum"
 
 
 def patch_worker(instance: Any, **_: object) -> None:
     """Apply what a worker needs, and log the names; a receiver of the signal `celeryd_after_setup`."""
-    patch_client()
+    is_amqp = instance.app.connection_for_read().transport.driver_type == "amqp"
+    patch_client(is_amqp)
+    patch_service(instance.app)
     wanted = [delivery_limit, gathered_events, short_mingle]
     wanted += [result_retries] if instance.app.conf.get("result_backend_always_retry") else []
-    if instance.app.connection_for_read().transport.driver_type == "amqp":
-        wanted += [unconfirmed_events, command_queue, delayed_delivery, countdown_prefetch]
+    if is_amqp:
+        wanted += [command_queue, delayed_delivery, countdown_prefetch]
         wanted += [exact_bindings] if os.environ.get("RABBITRY_EXACT_KEYS") else []
         wanted += [retry_queue, retry_headers, quorum_prefetch] if has_quorum_queues() else []
-        # The address on loopback may be a proxy before a cluster.
-        if refused_commands.name not in applied:
-            refused_commands.apply()
     for one in wanted:
         one.apply(instance)
     logger.info("Rabbitry's patches in this worker: %s", ", ".join(sorted(applied)) or "none")
@@ -145,11 +155,11 @@ def patch_worker(instance: Any, **_: object) -> None:
 
 @patch("kombu", "kombu.transport.pyamqp:Connection.Channel.basic_publish_confirm", since=(5, 2), before=(6,))
 def refused_commands() -> None:
-    """Patch kombu to go on sending control commands and events while a node of the broker is down.
+    """Patch kombu to send control commands, their replies and events as it does without publisher confirms.
 
-    The clients of that node had their queues for those there. Since RabbitMQ 4.2 these stay until it is back,
-    and each message is refused because of them, although all others get it. Kombu would repeat a command
-    without end, and a worker that connects sends one before it takes tasks.
+    A worker takes no tasks while it waits for the confirm of a reply, as in an alarm, or once a thread of its
+    pool has waited for that of an event. While a node is down, RabbitMQ 4.2 refuses each such message because
+    of that node's clients, and kombu repeats it without end.
 
     The setting `broker_transport` cannot do this: kombu forgets that class when it fails over to a node.
     """
@@ -158,13 +168,35 @@ def refused_commands() -> None:
 
     class TolerantChannel(pyamqp.Connection.Channel):
         def basic_publish_confirm(self, *args: Any, **options: Any) -> Any:
-            try:
+            exchange = options.get("exchange", "")
+            if not (exchange.endswith(".pidbox") or exchange in event_exchanges):
                 return super().basic_publish_confirm(*args, **options)
-            except MessageNacked:
-                if not options.get("exchange", "").endswith((".pidbox", "celeryev")):
-                    raise
+            # A channel that has carried a task gets a confirm for each message.
+            send = super().basic_publish_confirm if self._confirm_selected else super().basic_publish
+            with suppress(MessageNacked):
+                return send(*args, **options)
 
     pyamqp.Connection.Channel = TolerantChannel
+
+
+@patch(
+    "kombu", "amqp:Connection._on_blocked", "amqp:Channel.basic_publish_confirm", since=(5, 2), before=(6,)
+)
+def confirm_timeout() -> None:
+    """Patch kombu so that a send which RabbitMQ does not confirm fails after seconds, and is not repeated.
+
+    Without a time limit it would wait for the end of an alarm. With `read_timeout` it is sent four times.
+    """
+    import_module("rabbitry_sending").limit_confirms()
+
+
+@patch("celery", "celery.app.amqp:AMQP._create_task_sender", since=(5, 2), before=(6,))
+def waiting_sends(app: Any) -> None:
+    """Let a worker or beat wait for the broker with a retry, a chain's next step or a due run.
+
+    `task_publish_retry_policy` cannot do this: kombu gives a new connection up after four seconds anyway.
+    """
+    import_module("rabbitry_sending").wait_for_broker(app)
 
 
 @patch("redis", "redis.sentinel:Sentinel.discover_master", since=(3,))
@@ -208,27 +240,6 @@ def result_retries(worker: Any) -> None:
     """Let `result_backend_always_retry` work with Redis, so that a failover loses no result."""
     backend = import_module("celery.backends.redis").RedisBackend
     backend.exception_safe_to_retry = lambda self, error: isinstance(error, self.connection_errors)
-
-
-@patch("celery", since=(5, 2), before=(6,))
-def unconfirmed_events(worker: Any) -> None:
-    """Send a worker's events without asking the broker to confirm each.
-
-    Waiting for that, a thread of the pool `threads` reads what the broker sends to the worker's own loop,
-    which then takes no task any more. A monitor may miss an event; a task never depends on one.
-    """
-
-    class Unconfirmed(worker.app.events.Dispatcher):
-        def __init__(self, connection: Any = None, *args: Any, **options: Any) -> None:
-            # Only the worker passes this option, with a new connection. Any other may also carry tasks.
-            if "buffer_group" in options:
-                with suppress(AttributeError):
-                    # The first is for the channel that is opened next, the second for a new connection.
-                    connection.connection.confirm_publish = False
-                    connection.transport_options = {**connection.transport_options, "confirm_publish": False}
-            super().__init__(connection, *args, **options)
-
-    worker.app.events.Dispatcher = Unconfirmed
 
 
 @patch(

@@ -7,7 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from rabbitry.commands.daily.env import CONFIRMS
 from rabbitry.env import variables
+from tests.support.repository import ROOT
 from tests.unit.shared.stack.app_description import DATA, HOME, described, loader
 from tests.unit.shared.stack.stack_document import stack
 
@@ -16,7 +18,18 @@ CA = "/etc/rabbitry/certificates/celery-ca.crt"
 
 
 def client(given: dict[str, str] | None = None, **more: object) -> dict[str, str]:
-    return variables.for_client(stack(), described(HERE, given, **more))
+    return variables.for_client(stack(), described(HERE, given, **more), is_file=True)
+
+
+def test_a_shell_gets_the_loader_for_its_confirms() -> None:
+    given = variables.for_client(stack(), described(HERE, loader()))
+    assert given["CELERY_LOADER"] and "confirm_publish" in given["RABBITRY_SETTINGS"]
+    assert "CELERY_LOADER" not in client(loader())
+
+
+def test_the_manual_has_the_line_that_env_prints() -> None:
+    page = (ROOT / "docs/reference/sending.md").read_text(encoding="utf-8")
+    assert CONFIRMS in page
 
 
 def test_a_plain_application_needs_no_loader_and_keeps_its_own_names() -> None:

@@ -92,7 +92,10 @@ class Fit:
 
 def test_a_silent_application_on_a_new_stack_is_as_under_celery(tmp_path):
     fit = Fit(tmp_path)
-    assert list(fit.report["added"]) == ["worker_send_task_events"]
+    assert list(fit.report["added"]) == [
+        "broker_transport_options.confirm_publish",
+        "worker_send_task_events",
+    ]
     assert fit.words == "-n default@%h -Q celery -l INFO -I rabbitry_probe"
     assert fit.queues["celery"] == {} and fit.queues["rabbitry.ticks"] == {"x-queue-type": "classic"}
     assert fit.report["queues"]["celery"]["bindings"] == [

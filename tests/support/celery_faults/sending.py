@@ -1,0 +1,100 @@
+"""The scenes in which a task is sent to a broker that is blocked, silent or away."""
+
+import json
+import os
+import time
+
+import kombu.utils.functional
+from amqp.exceptions import PreconditionFailed
+from broker import Endless
+from kombu.exceptions import OperationalError
+from workers import shop, worker
+
+
+def send(app, **options):
+    """What becomes of a send: `sent`, `hangs`, or the end of its error."""
+    time.sleep = kombu.utils.functional.sleep = lambda _: None
+    try:
+        app.send_task("shop.sell", ignore_result=True, **options)
+    except Endless:
+        return "hangs"
+    except Exception as error:
+        return str(error).rpartition("the task ")[2] if type(error) is OperationalError else "fails"
+    return "sent"
+
+
+def confirm_timeout(cluster):
+    """Three sends of a web server in an alarm and one after it, and how many messages the broker has got."""
+    app, cluster.has_alarm = shop(), True
+    seen = [send(app), send(app), send(app, queue="math")]
+    if "hangs" in seen:
+        return "hangs"
+    cluster.end_alarm()
+    return [*seen, send(app), len(cluster.published)]
+
+
+def closing_in_an_alarm(cluster):
+    app, cluster.has_alarm = shop(), True
+    with app.connection_for_write() as connection:
+        return send(app, connection=connection)
+
+
+def silent_broker(cluster):
+    """A send that gets no answer and the next one, and how many messages the broker has got."""
+    app, cluster.unconfirmed = shop(), 1
+    return [send(app), send(app), len(cluster.published)]
+
+
+def after_a_channel_error(cluster):
+    """Whether a send is confirmed after the broker has closed the channel."""
+    app, cluster.inequivalent = shop(), {"math"}
+    with app.connection_for_write() as connection:
+        send(app, connection=connection)
+        try:
+            connection.default_channel.queue_declare("math")
+        except PreconditionFailed:
+            return [send(app, connection=connection), cluster.published[-1][1]]
+    return None
+
+
+def options_assigned_late(cluster):
+    """Whether sends are confirmed if the application replaces its options, and if it turns confirms off."""
+    os.environ["RABBITRY_SETTINGS"] = json.dumps({"broker_transport_options.confirm_publish": True})
+    for options in ({"max_retries": 3}, {"confirm_publish": False}):
+        app = shop()
+        assert app.conf.broker_transport_options["confirm_publish"]
+        app.conf.broker_transport_options = options
+        send(app, connection=app.connection_for_write())
+    return [is_confirmed for _, is_confirmed in cluster.published]
+
+
+def from_a_worker(cluster, settings=None, **options):
+    app = worker(shop(broker_connection_timeout=0.001, **settings or {})).app
+    cluster.refusals = 5000
+    return "sent" if send(app, **options) == "sent" else "lost"
+
+
+def waiting_sends(cluster):
+    """What becomes of a worker's send while the broker refuses many connections."""
+    return from_a_worker(cluster)
+
+
+def own_retry_policy(cluster):
+    return from_a_worker(cluster, {"task_publish_retry_policy": {"max_retries": 1}})
+
+
+def no_retry(cluster):
+    return from_a_worker(cluster, retry=False)
+
+
+def full_queue(cluster):
+    """A worker's send that the queue refuses."""
+    cluster.refusing = {"tasks"}
+    return send(worker(shop()).app) not in ("sent", "hangs")
+
+
+def reply_in_an_alarm(cluster):
+    """A worker's reply to a command, and then its send of a task, when an alarm has begun."""
+    app, cluster.has_alarm = worker(shop()).app, True
+    app.connection_for_write().Producer().publish("pong", exchange="reply.celery.pidbox")
+    return send(app)
