@@ -118,7 +118,8 @@ class ActionModule(ModuleRunner):
 
         # The plan's value is a template, which needs the host's facts.
         user = "celery" if "{{" in (named := str(given.get("celery_app_user", "celery"))) else named
-        asked = questions.probe_arguments(stack, target, user, fetched, inventory.planned_apps)
+        own, _ = inventory.resolver.values([*{"rabbitmq_data_dir"} & given.keys()], given)
+        asked = questions.probe_arguments(stack, target, user, fetched, inventory.planned_apps, **own)
         absent = inventory.hosts if arguments["alone"] else given.get("rabbitry_without", ())
         asked["peers"] = [peer for peer in asked["peers"] if peer["name"] not in absent]
         with read.paused():
@@ -308,8 +309,7 @@ class ActionModule(ModuleRunner):
 
     def engine(self, given: Vars) -> Engine:
         """Docker's versions, limits and published ports on this machine."""
-        answer = self.run_module("rabbitry.stack.engine", {}, given)
-        engine: Engine = answer["engine"]
+        engine: Engine = self.run_module("rabbitry.stack.engine", {}, given)["engine"]
         return engine
 
 
@@ -326,6 +326,8 @@ def read_roles(
         if not faults and app["label"] not in inventory.kept and (venv or not app["venv"]):
             pins = venv["packages"] if venv else fetched[app["label"]].celery
             remember(str(inventory.state), app["label"], pins={n: pins[n] for n in LEADING if n in pins})
+        if not faults and "brokers" in inventory.target.own_groups:
+            remember(str(inventory.state), app["label"], needs_quorum=facts["needs_quorum"])
     ansible_facts = {**given.get("ansible_facts", {}), **host_facts(facts, None, engine)}
     probed = replace(resolver, given={**given, "ansible_facts": ansible_facts})
     names = [name for options in inventory.roles.values() for name in options if name in given]

@@ -12,6 +12,7 @@ import json
 import os
 import shutil
 import stat
+import struct
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
@@ -145,6 +146,12 @@ def flush_descriptor(descriptor: int) -> None:
     except OSError as error:
         if error.errno not in (errno.EINVAL, errno.ENOTSUP):
             raise
+
+
+def attributes(descriptor: int) -> int:
+    """The bits of an open file's attributes on Linux, which `lsattr` shows as letters. Raises OSError."""
+    request = 0x80006601 | struct.calcsize("l") << 16
+    return int(struct.unpack_from("I", fcntl.ioctl(descriptor, request, bytes(8)))[0])
 
 
 def flush_filesystems(*paths: Path) -> None:

@@ -91,6 +91,8 @@ class Facts(TreeOptions, total=False):
     patterns: list[str]
     holds: list[str]
     since: float
+    # Its folders in which the kernel flushes each write.
+    synchronous: list[str]
     # A packaged unit of systemd, as it was before Rabbitry.
     enabled: bool
     # The settings of Redis. `declared` are {setting: values} here, and a list of names for plugins.

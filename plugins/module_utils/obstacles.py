@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import errno
-import fcntl
 import os
 import pwd
 import re
@@ -25,8 +24,7 @@ RUN, ENTER, READ, WRITE = "run", "enter", "read", "write"
 LETTERS = {RUN: "rx", ENTER: "x", READ: "r", WRITE: "rw"}
 BITS = {"r": 4, "w": 2, "x": 1}
 MOUNTS = Path("/proc/self/mountinfo")
-# Linux's request for a file's attributes, and {bit: (name, letter of chattr)}.
-GET_FLAGS = 0x80006601 | struct.calcsize("l") << 16
+# Linux's attributes of a file: {bit: (name, letter of chattr)}.
 ATTRIBUTES = {0x10: ("immutable", "i"), 0x20: ("append-only", "a")}
 # The same on macOS, with the words of chflags.
 FLAGS = {
@@ -168,7 +166,7 @@ def _attribute(path: str) -> Obstacle | None:
         return None
     descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)
     try:
-        flags = int.from_bytes(fcntl.ioctl(descriptor, GET_FLAGS, bytes(8))[:4], sys.byteorder)
+        flags = files.attributes(descriptor)
     finally:
         os.close(descriptor)
     for bit, (name, letter) in ATTRIBUTES.items():

@@ -91,6 +91,11 @@ options:
     description: The address or name by which other hosts find this one; C(ports) tells whether it is its own.
     type: str
     default: ""
+  broker_data:
+    description: A folder for RabbitMQ's data; C(needs_quorum) tells whether its file system cannot flush each
+      write.
+    type: str
+    default: ""
   peers:
     description: Other hosts, each with C(name), C(address), and the C(ports) to which this host must be able
       to connect.
@@ -182,7 +187,7 @@ facts:
     A dictionary with the keys os, layout, uid, user, python, container, supervisor, cpus, memory, disks,
     host_name, addresses, resolve_error, package_manager, packages, applications, listeners, clients, ours,
     recorded, drift, suspicions, by_hand, standing, in_use, undeclared, additions, seal, env, run,
-    passwords, strangers, unrecorded, data, databases, managed, ports, limits_memory, seconds.
+    passwords, strangers, unrecorded, data, databases, managed, ports, limits_memory, needs_quorum, seconds.
   returned: always
   type: dict
 """

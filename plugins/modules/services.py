@@ -121,6 +121,11 @@ options:
         type: list
         elements: str
         default: []
+      synchronous:
+        description: Folders in which the kernel is to flush each write, where their file system can do that.
+        type: list
+        elements: path
+        default: []
       first_start:
         description: Names that the service makes at its first start. If the service has never been ready and
           starts only without them, they are moved into a folder C(unfinished-TIME).

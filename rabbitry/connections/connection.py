@@ -276,6 +276,10 @@ class Connection(ABC):
         argv = supervisors.logs(self.host, names, count, follow=True)
         return programs.call(self._on_terminal(argv, has_terminal=True))
 
+    def broker_flushes(self) -> str:
+        """Whether each write of this host's RabbitMQ is flushed: `yes`, `no`, `impossible` or `unknown`."""
+        return self.peek(Call("evidence.rabbitmq_files", "flushes", {}), 5) or "unknown"
+
     def server_output(self, service: str, argv: Sequence[str]) -> str:
         """Run a server's own tool, such as rabbitmqctl, where `service` runs, and return its output."""
         return self.output(["sh", "-c", WITH_SBIN, *argv])

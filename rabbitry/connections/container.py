@@ -17,7 +17,7 @@ from rabbitry.connections.local import Local
 from rabbitry.containers import docker
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
-from rabbitry.stack.model import App, Endpoint
+from rabbitry.stack.model import BROKER, App, Endpoint
 
 if TYPE_CHECKING:
     from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import DockerFacts
@@ -82,6 +82,11 @@ class Container(Local):
         for line in docker.follow(self.environment, names, count):
             report.foreign(line)
         return 0
+
+    def broker_flushes(self) -> str:
+        # The container's health check turns it on where that is possible.
+        said = self.server_output(BROKER, ["/usr/local/lib/rabbitry/rabbitmq-synchronous"])
+        return "yes" if said.strip() == "yes" else "impossible"
 
     def server_output(self, service: str, argv: Sequence[str]) -> str:
         return docker.run(self.environment, service, argv)

@@ -7,10 +7,12 @@ import math
 import queue
 import socket
 import threading
+import time
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, cast
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import RECENT_DROP
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Process, ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.public_state import PublicState
@@ -18,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait
 
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
-from rabbitry.stack.model import Stack
+from rabbitry.stack.model import BROKER, Stack
 
 if TYPE_CHECKING:
     from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import DockerFacts
@@ -29,6 +31,8 @@ PROJECT, SERVICE = "com.docker.compose.project", "com.docker.compose.service"
 PATIENCE = 20
 POLL = 0.25
 LINES, SHOWN = 1000, 30
+# Seconds after its start in which a broker has recovered its queues.
+BOOT = 300
 # {Docker's name of a state: the name that supervisors use}.
 STATES = {"exited": "stopped", "created": "stopped", "dead": "failed", "restarting": "starting"}
 # The state of a service without a container.
@@ -114,6 +118,8 @@ def facts(environment: Environment, stack: Stack, *, logs: bool = False) -> Dock
     states = {name: state(containers[name]) if name in containers else MISSING for name in names}
     with_resting = resting.with_resting(cast(dict[str, PublicState], states), environment.state)
     answer: DockerFacts = {"services": cast(dict[str, ServiceState], with_resting)}
+    brokers = [containers[name] for name in names if name.startswith(BROKER) and name in containers]
+    answer["broker_start"] = [line for broker in brokers for line in _recovery(broker)]
     if logs:
         answer["logs"] = {name: _since_start(containers[name]) for name in names if name in containers}
         answer["ledgers"] = str(environment.state / "compose" / "ledger")
@@ -184,6 +190,15 @@ def lines(container: Container, count: int, since: float = 0) -> list[str]:
 def _since_start(container: Container) -> list[str]:
     """The lines of a container's last start, also if that has failed."""
     return lines(container, LINES, max(0, _seconds(container.attrs["State"]["StartedAt"])))
+
+
+def _recovery(broker: Container) -> list[str]:
+    """The lines in which a broker that has started recently reports on its queues after a crash."""
+    started = int(_seconds(broker.attrs["State"]["StartedAt"]))
+    if time.time() - started > RECENT_DROP:
+        return []
+    output: bytes = broker.logs(since=started, until=started + BOOT)
+    return [line for line in output.decode(errors="replace").splitlines() if "unclean shutdown" in line]
 
 
 def _processes(container: Container) -> list[Process]:

@@ -8,6 +8,7 @@ from pathlib import Path
 from .. import files
 from ..diagnosis import comparison
 from ..diagnosis.comparison import EMPTY
+from ..host import synchronous
 from ..ledger import Entry
 from ..ledger_entry import Missing
 from ..releases import manifest, repair
@@ -42,7 +43,9 @@ def _is_empty(path: Path) -> bool:
 CHECKS: comparison.Checks = {
     **comparison.CHECKS,
     "block": managed_block.drift,
-    lost_data.KIND: lost_data.sentence,
+    lost_data.KIND: lambda entry: (
+        lost_data.sentence(entry) or synchronous.sentence(entry.get("synchronous", ()))
+    ),
     "release": _version,
     "venv": _version,
 }

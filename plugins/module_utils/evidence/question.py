@@ -26,9 +26,11 @@ class Depth(Enum):
 
 
 class DockerFacts(TypedDict, total=False):
-    """What Docker reports about a stack in containers. Only `doctor` gets more than `services`."""
+    """What Docker reports about a stack in containers. Only `doctor` gets more than the first two keys."""
 
     services: dict[str, ServiceState]
+    broker_start: list[str]
+    """What the brokers have logged about an unclean shutdown, if they have started recently."""
     logs: dict[str, list[str]]
     processes: list[Process]
     ledgers: str

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shlex
 import socket
@@ -10,6 +11,7 @@ from pathlib import Path
 
 from ..accounts import name_of_id
 from ..health.server_sections import Cookie, NodeFiles, Resolution
+from ..host import synchronous
 from ..layout import HERE
 from .erlang_handshake import accepts
 
@@ -26,12 +28,9 @@ def collect(root: Path = Path("/")) -> NodeFiles:
     """Read the name, cookie, data directories, plugins and settings of this host's RabbitMQ node from its
     files. Only settings that match COLLECTED are returned.
     """
-    base = root / HERE.prefix.lstrip("/")
-    folder = base / "etc/rabbitmq"
-    environment = _pairs(folder / "rabbitmq-env.conf")
-    name = environment.get("NODENAME") or f"rabbit@{socket.gethostname().partition('.')[0]}"
+    folder, environment = _environment(root)
+    name, data = environment["NODENAME"], Path(environment["MNESIA_BASE"])
     home = Path(HERE.user_home) if HERE.prefix else root / "var/lib/rabbitmq"
-    data = Path(environment.get("MNESIA_BASE") or base / "var/lib/rabbitmq/mnesia")
     # The node listens on the same address as epmd.
     address, port = environment.get("ERL_EPMD_ADDRESS") or "127.0.0.1", environment.get("DIST_PORT")
     if address.startswith("$("):
@@ -49,6 +48,38 @@ def collect(root: Path = Path("/")) -> NodeFiles:
         },
         "plugins": _plugins(folder / "enabled_plugins"),
     }
+
+
+def _environment(root: Path) -> tuple[Path, dict[str, str]]:
+    """RabbitMQ's folder of settings, and the variables in its rabbitmq-env.conf, with some defaults."""
+    base = root / HERE.prefix.lstrip("/")
+    folder = base / "etc/rabbitmq"
+    defaults = {
+        "NODENAME": f"rabbit@{socket.gethostname().partition('.')[0]}",
+        "MNESIA_BASE": str(base / "var/lib/rabbitmq/mnesia"),
+        "LOG_BASE": str(base / "var/log/rabbitmq"),
+    }
+    return folder, defaults | {
+        name: value for name, value in _pairs(folder / "rabbitmq-env.conf").items() if value
+    }
+
+
+def log_file(root: Path = Path("/")) -> Path:
+    """The log that this host's RabbitMQ node writes itself."""
+    _, environment = _environment(root)
+    return Path(environment["LOG_BASE"], f"{environment['NODENAME']}.log")
+
+
+def flushes(root: Path = Path("/")) -> str:
+    """Whether the kernel flushes each write to the node's data: `yes`, `no`, `impossible` or `unknown`.
+
+    An ordinary account can open only RabbitMQ's home, which gets the attributes together with the data in it.
+    """
+    data, home = Path(_environment(root)[1]["MNESIA_BASE"]), root / "var/lib/rabbitmq"
+    if not synchronous.is_possible(data):
+        return "impossible"
+    seen = [one for one in (data, home) if data.is_relative_to(one) and os.access(one, os.R_OK)]
+    return "unknown" if not seen else "no" if synchronous.lacking(seen[0]) else "yes"
 
 
 def resolution(host: str) -> Resolution:

@@ -37,7 +37,7 @@ from ..releases.history import History, HistoryAnswer, Release
 from ..services import out_of_service, supervisor
 from ..services.readiness import hanging
 from ..virtualenv import requirements
-from . import attempts, flow, host_memory, queue_history, rabbitmq, redis, tasks, upgrades
+from . import attempts, dropped_messages, flow, host_memory, queue_history, rabbitmq, redis, tasks, upgrades
 from .question import Depth, Question
 from .rabbitmq_figures import TIMEOUT
 
@@ -149,6 +149,7 @@ def servers(
         },
         "maintenance": {host: asdict(absence) for host, absence in out.items()},
         "backup": listing.uncopied_backup(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
+        "dropped": dropped_messages.collect(question),
         "time": time.time(),
         "ticks": redis.ticks(question) if speaks else {},
         **_machine(question, states),

@@ -30,6 +30,8 @@ NEARLY_FULL = 0.9
 LITTLE_MEMORY, ENOUGH_MEMORY = 0.15, 512 * 2**20
 # Seconds for which a kill by the kernel is a finding.
 RECENT_KILL = 3600.0
+# Seconds for which messages that RabbitMQ has dropped are a finding.
+RECENT_DROP = 86400.0
 
 # An entry of the schedule with so many seconds between its runs has a finding after a single failure.
 RARE_ENTRY = 290.0

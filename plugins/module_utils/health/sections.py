@@ -18,7 +18,7 @@ from ..outcomes.stranded import Stranded as Stranded
 from ..outcomes.workers import Backlog
 from ..releases.history import HistoryAnswer
 from .facts_section import FactsSection, RunMark
-from .server_sections import BrokerAnswer, RedisAnswer
+from .server_sections import BrokerAnswer, Dropped, RedisAnswer
 
 # The local ports of a service's connections; the key is a keyword of Python.
 _Connections = TypedDict("_Connections", {"from": list[int]}, total=False)
@@ -232,6 +232,7 @@ class Status(TypedDict, total=False):
     """{host: the fields of its `Absence`}."""
     backup: Untaken | None
     memory: HostMemory
+    dropped: list[Dropped]
     offered_broker: OfferedBroker | None
     new_python: dict[str, NewPython | None]
     """By application."""
@@ -363,7 +364,7 @@ NO_STATUS: Status = {
     "time": 0.0, "broker": None, "backend": None, "flower": {}, "idle": {}, "queue_history": {}, "work": {},
     "in_use": {}, "maintenance": {}, "backup": None, "ticks": {}, "host": "", "services": {}, "versions": {},
     "releases": {}, "run": {}, "gone": {}, "silent_for": 0, "flow": {}, "attempts": {}, "memory": {},
-    "offered_broker": None, "new_python": {},
+    "offered_broker": None, "new_python": {}, "dropped": [],
 }  # fmt: skip
 NO_MEMORY: HostMemory = {
     "total": 0, "available": 0, "users": {}, "kills": 0, "are_kills_own": False, "killed": [],

@@ -39,6 +39,15 @@ class Cookie(TypedDict):
     running: bool | None
 
 
+class Dropped(TypedDict):
+    """Messages of a queue that RabbitMQ could not recover when it started at `time`."""
+
+    queue: str
+    vhost: str
+    count: int
+    time: float
+
+
 class NodeFiles(TypedDict, total=False):
     """What the files of a RabbitMQ node say; empty in a container and for a managed broker."""
 

@@ -275,6 +275,7 @@ class HostFacts(LedgerFacts, HostName, _AddedByPreflight):
     data: dict[str, bool]
     cookie: Cookie | None
     permits_deprecated: bool
+    needs_quorum: bool
     peers: list[UnreachablePeer]
     ports: PortGuards
     time: float

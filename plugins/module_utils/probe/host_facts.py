@@ -14,7 +14,7 @@ from typing import cast
 from ..accounts import name_of_id
 from ..arguments.probe import ARGUMENTS as DOCUMENTED
 from ..arguments.spec import defaults, extended
-from ..host import machine
+from ..host import machine, synchronous
 from ..host.ports import Listener, clients_of, listeners
 from ..layout import HERE
 from ..ledger_entry import CLOSED
@@ -51,7 +51,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
     root = Path("/")
     available = upgrades(check) if arguments["upgrades"] else {}
     packages = versions.versions(root, arguments["packages"]) | available
-    own_name = machine.host_name()
+    own_name, data = machine.host_name(), arguments["broker_data"]
     facts: HostFacts = {
         "os": machine.release(root),
         "uid": os.geteuid(),
@@ -99,6 +99,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         "data": {},
         "cookie": None,
         "permits_deprecated": _permits_deprecated(),
+        "needs_quorum": bool(data) and not synchronous.is_possible(Path(data)),
         "peers": peers.unreachable_peers(arguments["peers"]),
         "ports": guarded_ports.port_guards(arguments["address"]),
         "time": 0,

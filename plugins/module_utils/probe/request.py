@@ -142,6 +142,7 @@ class ProbeRequest(TypedDict, total=False):
     databases: list[AppUrl]
     mirrors: list[AppUrl]
     address: str
+    broker_data: str
     peers: list[Peer]
     closing: list[int]
     managed: ManagedServers | None

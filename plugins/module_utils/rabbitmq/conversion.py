@@ -1,4 +1,4 @@
-"""Converts the classic queues of a cluster to quorum queues, together with their messages.
+"""Converts classic queues to quorum queues, together with their messages.
 
 RabbitMQ cannot change a queue's type, and silently drops what is sent to a queue that does not exist. So the
 messages move to a temporary queue and back, and no client is connected while the queue itself is replaced.
@@ -18,7 +18,7 @@ from ..ledger import Entry
 from . import amqp
 from .broker import NODES, Broker, BrokerError, administrator_password
 from .definitions import Change, compare, dead_letters, with_type_of
-from .objects import CONVERTING, LIMITS, Fields, document, identity, objects
+from .objects import CONVERTING, LIMITS, TICK_QUEUE, Fields, document, identity, objects
 from .queue_totals import lengths
 from .renewal import PAUSE, PRIORITY, declared_queues, with_other_consumers
 
@@ -42,10 +42,11 @@ def temporary_name(queue: str) -> str:
 
 
 class Conversion:
-    """Finds the classic queues of a cluster that are declared as quorum queues now, and converts them.
+    """Finds the classic queues that are declared as quorum queues now, and converts them.
 
     `changes` has these queues. Only those count that the run with the ledger entry `known` has declared,
-    whose node runs, and that no other client than Celery consumes. Raises BrokerError.
+    whose node runs, and that no other client than Celery consumes. On a single node the empty ones are left
+    to renewal.py, which disconnects no client. Raises BrokerError.
     """
 
     def __init__(self, broker: Broker, declared: Fields, known: Entry | None, exported: Fields) -> None:
@@ -60,9 +61,11 @@ class Conversion:
         ]
         if self.changes:
             # After an interrupted run the workers keep connecting anew. Any client only gets an error.
-            possible = lengths(self._broker.get).keys() - with_other_consumers(broker, in_doubt=False)
-            is_cluster = len(broker.get(NODES)) > 1
-            self.changes = [change for change in self.changes if is_cluster and change.identity in possible]
+            counts = lengths(self._broker.get)
+            possible = counts.keys() - with_other_consumers(broker, in_doubt=False)
+            has_tasks = any(counts.get(one.identity) for one in self.changes if one.identity[1] != TICK_QUEUE)
+            is_needed = has_tasks or len(broker.get(NODES)) > 1
+            self.changes = [change for change in self.changes if is_needed and change.identity in possible]
         self._existing, self._exported = set(actual), exported
         self._interrupted = [key for key in wanted if known and (key[0], temporary_name(key[1])) in actual]
 

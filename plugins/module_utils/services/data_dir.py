@@ -39,6 +39,7 @@ class DataOptions(TypedDict):
     brought: list[str]
     appended: list[str]
     first_start: list[str]
+    synchronous: list[str]
     username: str
     password: str
 

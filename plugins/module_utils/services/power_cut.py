@@ -1,4 +1,4 @@
-"""Starts a server whose own files a power cut may have left unreadable, and deletes no data for that."""
+"""Protects a server's data against a power cut, and starts a server whose files one has left unreadable."""
 
 from __future__ import annotations
 
@@ -10,12 +10,27 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from .. import files
-from ..host import trees
+from ..host import synchronous, trees
+from . import lost_data
 from .converge import Converge
 from .data_dir import DataOptions
 from .description import Service
 
 BLOCK = 65536
+
+
+def flush_each_write(run: Converge, data: DataOptions) -> None:
+    """Let the kernel flush each write to the folders that `data` names for that. Raises OSError."""
+    folders = [
+        path for path in map(Path, data["synchronous"]) if path.is_dir() and synchronous.is_possible(path)
+    ]
+    new = [path for path in folders if synchronous.lacking(path)]
+    if not run.check and folders:
+        folders = [path for path in folders if synchronous.turn_on(path)]
+        files.flush_filesystems(*new)
+        run.ledger.amend(lost_data.KIND, data["service"], synchronous=[*map(str, folders)])
+        run.ledger.save()
+    run.outcome.paths += [str(path) for path in new if path in folders]
 
 
 @contextmanager

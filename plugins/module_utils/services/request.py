@@ -100,6 +100,8 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     if arguments["data"]:
         run.check_data(arguments["data"])
     run.place(arguments["place"], arguments["selinux"])
+    if arguments["data"]:
+        power_cut.flush_each_write(run, arguments["data"])
     if arguments["packages"]:
         run.record_packages()
     state = arguments["state"]

@@ -86,6 +86,11 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         decisions.stack_apps, only, *made, stored.application_facts, surroundings(servers)
     )
     bare = projects.with_servers_only(apps, current, inputs)
+    if any(stored.application_facts.get(label, {}).get("needs_quorum") for label in bare):
+        # Without a release a project runs as it is, with the queues that its own Celery declares.
+        facts = {**stored.application_facts}
+        facts |= {label: {**facts.get(label, {}), "needs_quorum": False} for label in bare}
+        apps = applications.apps(decisions.stack_apps, only, *made, facts, surroundings(servers))
     apps = [applications.servers_only(app) if app["label"] in bare else app for app in apps]
     kept = (
         [app["label"] for app in apps]

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ...module_utils.groups import APPLICATION_GROUPS
+from ...module_utils.layout import is_darwin
 from ...module_utils.probe.answer import HostFacts
 from ...module_utils.probe.request import ProbeRequest
 from .. import fingerprint
@@ -168,6 +169,7 @@ def probe_arguments(
     user: str = "celery",
     sources: Mapping[str, Application] = {},
     planned: Sequence[App] = (),
+    rabbitmq_data_dir: str = "",
 ) -> ProbeRequest:
     """The arguments of the module `probe` for this host; `user` is the account of a single application.
 
@@ -202,6 +204,10 @@ def probe_arguments(
         arguments["databases"] = database.probe_request(apps, runs_on)
         with_mirror = [app for app in apps if app["python_mirror"]]
         arguments["mirrors"] = [{"name": app["label"], "url": app["python_mirror"]} for app in with_mirror]
+    # On a Mac, Docker has its volumes in a virtual machine with Linux.
+    if "brokers" in target.own_groups and not (runs_on == "compose" and is_darwin()):
+        usual = "/var/lib/docker" if runs_on == "compose" else "/var/lib/rabbitmq/mnesia"
+        arguments["broker_data"] = rabbitmq_data_dir or usual
     if "brokers" in target.own_groups and stack["stack_admin_user"] and stack["stack_admin_password"]:
         arguments |= {"username": stack["stack_admin_user"], "password": stack["stack_admin_password"]}
     if "backends" in target.own_groups and stack["stack_redis_password"]:

@@ -41,6 +41,8 @@ class AppFacts(TypedDict, total=False):
     """Whether the stack has given it quorum queues beside Celery's defaults."""
     has_classic: bool
     """Whether the stack has given it classic queues, which a cluster then keeps."""
+    needs_quorum: bool
+    """Whether its broker's file system cannot flush each write, so that classic queues are not safe there."""
     import_seconds: float
     """How long its last trial import took."""
     limits_dead_letters: bool

@@ -61,9 +61,11 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
     defaults = app["defaults"] or facts.get("defaults") or CELERY
     celery_set = app["celery_set"] or facts.get("celery_set") or NEWEST
     celery_set = fitting_set(facts["pins"], app["celery_set"] or "") if "pins" in facts else celery_set
-    offered = app["queue_type"] or _queue_type(facts, celery_set, around)
+    is_unflushed = facts.get("needs_quorum") and around.broker == RABBITMQ and not around.is_managed
+    wants_quorum = around.is_clustered or bool(is_unflushed)
+    offered = app["queue_type"] or _queue_type(facts, celery_set, around, wants_quorum)
     # A cluster that is down to one broker keeps its queues, which may have tasks.
-    wants_type = app["queue_type"] or around.is_clustered or facts.get("has_quorum")
+    wants_type = app["queue_type"] or wants_quorum or facts.get("has_quorum")
     is_imposed = defaults == STACK or (wants_type and around.broker == RABBITMQ)
     imposed = offered if is_imposed else ""
     # Until its first import only the sample is known to take stack_settings.
@@ -102,15 +104,17 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
     return {**result, "workers": workers}
 
 
-def _queue_type(facts: AppFacts, celery_set: str, around: Surroundings) -> str:
+def _queue_type(facts: AppFacts, celery_set: str, around: Surroundings, wants_quorum: bool) -> str:
     """Return the type of an application's queues where the inventory names none.
 
-    A cluster keeps the type that it has: running senders and workers declare their queues with it.
+    Classic queues that it was given stay, also if it `wants_quorum`: running senders and workers declare
+    their queues with that type.
     """
     if has_celery_before(facts.get("pins", {}), WITH_QUORUM):
         # Preflight refuses this Celery for quorum queues, so that they do not lose their copies unasked.
-        return "quorum" if facts.get("has_quorum") and around.broker == RABBITMQ else "classic"
-    if around.is_clustered:
+        has_copies = facts.get("has_quorum") and (around.is_clustered or not wants_quorum)
+        return "quorum" if has_copies and around.broker == RABBITMQ else "classic"
+    if wants_quorum:
         return "classic" if has_classic(facts) else "quorum"
     return "quorum" if facts.get("has_quorum") else SETS.get(celery_set, SETS[NEWEST])["queue_type"]
 

@@ -1,4 +1,4 @@
-"""Checks of RabbitMQ."""
+"""Checks of the broker."""
 
 from __future__ import annotations
 
@@ -12,11 +12,13 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster impo
 )
 from pika.adapters.blocking_connection import BlockingChannel
 
+from rabbitry.connections.connection import Connection
 from rabbitry.servers import broker_effect
-from rabbitry.servers.check_result import Broken
+from rabbitry.servers.check_result import LEFT_OUT, Broken
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import blaming
 from rabbitry.servers.wait import Deadline, until
+from rabbitry.smoke import durability
 from rabbitry.stack.model import Stack
 
 
@@ -158,3 +160,12 @@ def test_every_node_runs_and_every_queue_has_its_members_and_a_leader(clients: C
         *incomplete_queues(queues, [one.node for one in stack.brokers]),
     ]:
         raise Broken(wrong[0], service="rabbitmq-server", hint="./inv doctor")
+
+
+@pytest.mark.smoke_check(needs=("broker",))
+def test_waiting_tasks_survive_a_power_cut(
+    clients: Clients, stack: Stack, connections: list[Connection]
+) -> None:
+    """Waiting tasks survive a power cut."""
+    if reason := durability.check(clients, stack, connections):
+        pytest.skip(f"{LEFT_OUT}: {reason}")

@@ -182,6 +182,8 @@
       keep: "rabbitmq_node_name: %s"
       brought: "{{ [__rabbitmq_data_dir, __rabbitmq_log_dir] | reject('in', [__rabbitmq_default_data_dir, __rabbitmq_default_log_dir]) }}"
       first_start: ["{{ rabbitmq_node_name }}", "{{ rabbitmq_node_name }}-feature_flags"]
+      # Classic queues confirm a message without a flush. A new data directory inherits this from the home.
+      synchronous: "{{ [] if __rabbitmq_homebrew else [__rabbitmq_home, __rabbitmq_data_dir] }}"
       # A node that reports a failure is restarted, unless the cluster lacks another node already.
       username: "{{ '' if __rabbitmq_absent | default([]) else rabbitmq_admin_user }}"
       password: "{{ __rabbitmq_member_arguments.password }}"

@@ -52,7 +52,7 @@ def _of_file(path: Path) -> Iterator[tuple[int, str]]:
     content = text(path)
     if re.match(r"#!.*\b(ba)?sh\b", content):
         yield 1, content
-    elif path.suffix == ".py" or content.startswith("#!"):
+    elif path.suffix == ".py" or re.match(r"#!(?!.*perl)", content):
         yield from in_python(nodes(path))
     elif path.suffix in (".yml", ".yaml"):
         yield from _in_yaml(yaml.compose(content, yaml.CSafeLoader))

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+from ...durations import rough
 from ...model import Stack
+from ...phrases import counted
 from ...rabbitmq.deprecated_features import PERMIT, TRANSIENT_QUEUES
 from ...rabbitmq.objects import CONVERTING, TICK_QUEUE
 from ...version import numbers
@@ -12,7 +14,7 @@ from ..cluster import WITH_PRIORITIES, WITH_QUORUM, conversion_hint, without_cop
 from ..evidence import Evidence
 from ..finding import QUEUE, Finding, subject_of
 from ..flow import tasks_wait
-from ..limits import LONG, NEVER, STALLED
+from ..limits import AT_ONCE, LONG, NEVER, STALLED
 from ..servers import Queue
 
 
@@ -105,3 +107,19 @@ def classic_queues(stack: Stack, evidence: Evidence) -> Finding | None:
         command = WITH_PRIORITIES
     subject = subject_of(stack, QUEUE, names[0])
     return Finding(without_copies(names), subject=subject, command=command, harmless=True, patience=NEVER)
+
+
+def messages_dropped(stack: Stack, evidence: Evidence) -> list[Finding]:
+    """RabbitMQ has logged in the last day that it could not recover messages of the application's queues."""
+    return [
+        Finding(
+            f"RabbitMQ dropped {counted(one['count'], 'message')} of the queue `{one['queue']}` after an "
+            f"unclean shutdown, {rough(max(0.0, evidence.time - one['time']))} ago",
+            subject=subject_of(stack, QUEUE, one["queue"]),
+            own=True,
+            harmless=True,
+            patience=AT_ONCE,
+        )
+        for one in evidence.status["dropped"]
+        if one["vhost"] == stack.app.vhost and one["queue"] != TICK_QUEUE
+    ]

@@ -163,14 +163,20 @@ def assert_converted(cluster):
         ({}, declared("classic"), KNOWN, []),
         ({}, declared("quorum"), None, []),
         ({}, declared("quorum", **{"x-max-length": 1}), KNOWN, ["dead"]),
-        ({"nodes": 1}, declared("quorum"), KNOWN, []),
+        ({"nodes": 1}, declared("quorum"), KNOWN, ["dead", "jobs"]),
         ({"down": ["jobs"]}, declared("quorum"), KNOWN, ["dead"]),
         ({"product": None}, declared("quorum"), KNOWN, ["dead", "jobs"]),
         ({"product": "Pika"}, declared("quorum"), KNOWN, ["dead"]),
     ],
 )
-def test_only_the_type_of_an_own_queue_of_a_cluster_is_converted(cluster, wanted, known, names):
+def test_only_the_type_of_an_own_queue_is_converted(cluster, wanted, known, names):
     assert [change.identity[1] for change in found(Cluster(**cluster), wanted, known).changes] == names
+
+
+def test_the_empty_queues_of_one_node_are_not_converted():
+    node = Cluster(nodes=1)
+    node.messages, node.held, node.request = {"jobs": [], "dead": []}, [], lambda: None
+    assert not found(node).has_work
 
 
 def test_tasks_that_wait_are_held_or_are_sent_meanwhile_stay_with_the_bindings():

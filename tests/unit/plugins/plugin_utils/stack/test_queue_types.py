@@ -82,8 +82,19 @@ def test_who_asks_for_classic_queues_is_told_without_a_hint(tmp_path):
 
 def test_a_cluster_after_one_broker_or_after_destroy_is_a_new_one(tmp_path):
     kind, warning, variables = up(tmp_path / "one", "5.6.3", ALONE)
-    assert (kind, warning) == ("classic", "") and CONFIRMS not in variables["RABBITRY_SETTINGS"]
+    assert (kind, warning) == ("classic", "") and CONFIRMS in variables["RABBITRY_SETTINGS"]
     assert up(tmp_path / "one", "5.6.3")[0] == "quorum"
     up(tmp_path, "5.6.3", **released("5.6.3", "classic"))
     application_facts.forget_classic(str(tmp_path))
     assert up(tmp_path, "5.6.3")[0] == "quorum"
+
+
+@pytest.mark.parametrize(("celery", "kind"), [("5.7.0", "quorum"), ("5.5.3", "quorum"), ("5.4.0", "classic")])
+def test_one_broker_that_cannot_flush_classic_queues_gives_quorum_queues(tmp_path, celery, kind):
+    assert up(tmp_path, celery, ALONE, needs_quorum=False)[0] == "classic"
+    assert up(tmp_path, celery, ALONE, needs_quorum=True)[:2] == up(tmp_path, celery, ALONE)[:2] == (kind, "")
+
+
+def test_one_broker_does_not_refuse_an_older_celery_for_that(tmp_path):
+    up(tmp_path, "5.7.0", ALONE, needs_quorum=True)
+    assert up(tmp_path, "5.3.6", ALONE)[0] == up(tmp_path, "5.7.0", ALONE, asked="classic")[0] == "classic"
