@@ -129,6 +129,7 @@ class Service:
     ready: Ready = Ready()
     fresh: int = 30
     watch: tuple[str, ...] = ()
+    tolerated: Mapping[str, str] = field(default_factory=dict)
     log_files: tuple[str, ...] = ()
     unit: str = ""
     formula: str = ""
@@ -152,6 +153,7 @@ class Service:
     def definition(self) -> dict[str, Any]:
         """The service as a dictionary for JSON, from which `from_vars` makes the same service."""
         values = json.loads(json.dumps(asdict(self)))
+        del values["tolerated"]  # only the run that writes the files needs it
         defaults = json.loads(json.dumps(asdict(Service(name=""))))
         given = {key: value for key, value in values.items() if value != defaults[key]}
         if not self.ready.domain:
@@ -166,7 +168,7 @@ def _read(name: str, key: str, value: Any) -> Any:
         return int(number(name, key, value, most=2**62))
     if key in NUMBERS:
         return number(name, key, value)
-    if key == "environment":
+    if key in ("environment", "tolerated"):
         return {k: text(name, f"{key}.{k}", v) for k, v in mapping(name, key, value).items()}
     if key == "unit_options":
         return {k: words(name, f"{key}.{k}", v) for k, v in mapping(name, key, value).items()}

@@ -57,7 +57,7 @@ def declared_change(started: Start, service: Service, texts: Mapping[str, str], 
     for path in sums.keys() - texts.keys():
         if entry := ledger.find("file", path):
             sums[path] = entry["sha256"]
-    if started_with.total(sums) == started["digest"]:
+    if started["digest"] in (started_with.total(sums), started_with.total({**sums, **service.tolerated})):
         return ""
     before = started.get("files", sums)
     changed = sorted(path for path in sums.keys() | before.keys() if sums.get(path) != before.get(path))

@@ -187,6 +187,7 @@ class Redis:
     password: str
     former_password: str
     default_login_changes: bool
+    flush_each_write: bool
     nodes: list[str]
     address: str
     sentinel_port: int
@@ -211,6 +212,7 @@ def redis(servers: Servers) -> Redis:
         former_password=stored.in_use.get("redis", ""),
         default_login_changes=bool(stored.in_use)
         and decisions.stack_default_logins != ("stack_default_logins" in stored.in_use),
+        flush_each_write=not servers.uses_rabbitmq,
         nodes=servers.redis_nodes,
         address=decisions.stack_address if servers.redis_nodes else "",
         sentinel_port=decisions.stack_sentinel_tls_port if only else decisions.stack_sentinel_port,

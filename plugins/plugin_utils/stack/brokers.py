@@ -47,7 +47,7 @@ BROKERS: dict[str, BrokerTraits] = {
         "unpromised": (
             "Redis is the broker: it does not keep rejected tasks, and a killed worker's tasks wait for "
             "the visibility timeout. If Redis crashes or restarts, a task that a worker is receiving can "
-            "be lost; a power failure can lose the last second of tasks (docs/reference/redis-as-broker.md)"
+            "be lost (docs/reference/redis-as-broker.md)"
         ),
     },
 }

@@ -45,6 +45,9 @@ redis_data_dir: ""
 # Whether the data is saved to disk, in an append-only file and in snapshots.
 redis_persist: true
 
+# Whether a write is on the disk before Redis answers, as a broker needs it. Otherwise Redis flushes once a second.
+redis_flush_each_write: false
+
 # Number of databases.
 redis_databases: 16
 

@@ -64,6 +64,10 @@ argument_specs:
         description: Whether the data is saved to disk, in an append-only file and in snapshots.
         type: bool
         default: true
+      redis_flush_each_write:
+        description: Whether a write is on the disk before Redis answers, as a broker needs it. Otherwise Redis flushes once a second.
+        type: bool
+        default: false
       redis_databases:
         description: Number of databases.
         type: int

@@ -106,6 +106,7 @@
             tcp: "{{ __redis_host | rabbitry.stack.with_port(redis_port) }}"
             timeout: "{{ redis_start_timeout }}"
           watch: "{{ __redis_restart_files }}"
+          tolerated: "{{ __redis_tolerated }}"
         restart_delay: null
         unit_options:
           Service: "{{ __redis_data_dir | rabbitry.stack.writable_in_unit(usual=__redis_default_data_dir) }}"
@@ -148,6 +149,7 @@
         stop_timeout: 300
         ready: *ready
         watch: "{{ __redis_restart_files }}"
+        tolerated: "{{ __redis_tolerated }}"
         when: "{{ __redis_homebrew }}"
 
     # The data that Redis must not start without.

@@ -16,6 +16,10 @@ __redis_secret_pattern: (auth|pass)$
 # A change of these restarts Redis. A running server learns a password by ACL, but other secrets only from their file.
 __redis_restart_files: >-
   {{ [__redis_config_file] + ([__redis_access_file] if redis_settings | select('search', __redis_secret_pattern) | list else []) }}
+# A change of `redis_flush_each_write` alone needs no restart: tasks/settings.yml gives it to the running server.
+__redis_tolerated: >-
+  {{ {__redis_config_file: lookup('ansible.builtin.template', 'etc/redis/redis.conf.j2',
+    template_vars={'__redis_flushes': not redis_flush_each_write | bool}) | ansible.builtin.hash('sha256')} }}
 
 # Owners and modes in the data directory. The files of another Redis keep their owners.
 # A mode is an upper bound, so 0775 takes from such files only what lets everybody write.

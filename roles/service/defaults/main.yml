@@ -5,7 +5,7 @@
 
 # Services to run, in the order in which they start. README.md explains the keys of an entry: name, description, command, user,
 # group, working_dir, environment, environment_file, restart, restart_delay, stop_signal, stop_timeout, open_files, memory_limit,
-# umask, after, runtime_dirs, wait_for, ready, fresh, watch, log_files, unit, formula, unit_options, when.
+# umask, after, runtime_dirs, wait_for, ready, fresh, watch, tolerated, log_files, unit, formula, unit_options, when.
 service_definitions: []
 
 # Name for this set of services, by which a later run finds those that are no longer listed.

@@ -103,6 +103,9 @@ argument_specs:
             description: Files, links and directories whose change restarts the service, besides `environment_file`.
             type: list
             elements: str
+          tolerated:
+            description: For files in `watch`, the SHA-256 of another content with which a running RabbitMQ or Redis needs no restart.
+            type: dict
           log_files:
             description: The service's own log files, which are shown when it fails.
             type: list

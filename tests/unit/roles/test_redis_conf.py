@@ -27,6 +27,7 @@ VALUES = {
     "redis_max_memory": "512mb",
     "redis_databases": 16,
     "redis_persist": True,
+    "redis_flush_each_write": False,
     "redis_default_login": False,
 }
 
@@ -52,6 +53,13 @@ def test_redis_7_gets_all_pairs_in_one_line_and_redis_6_each_in_its_own() -> Non
     assert written(save="900 1") == ["save 3600 1 300 100 60 10000", "save 900 1"]
     apart = yaml.safe_load(text("roles/redis/vars/RedHat-9.yml"))["__redis_save_lines"]
     assert written({"__redis_save_lines": apart}) == ["save 3600 1", "save 300 100", "save 60 10000"]
+
+
+def test_a_broker_flushes_each_write_unless_the_user_s_later_line_says_otherwise() -> None:
+    broker, words = {"redis_flush_each_write": True}, ("appendfsync",)
+    assert written(words=words) == ["appendfsync everysec"]
+    assert written(broker, words) == ["appendfsync always"]
+    assert written(broker, words, appendfsync="everysec")[-1] == "appendfsync everysec"
 
 
 def test_a_plain_port_is_closed_with_tls_only_and_clients_need_no_certificate() -> None:

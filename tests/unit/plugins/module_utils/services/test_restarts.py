@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import time
 
@@ -60,6 +61,15 @@ def test_a_declared_change_is_named_in_check_mode_too(broker):
     assert up(broker, "two", check=True) == up(broker, "two") == wanted
     assert up(broker, "two") == {}
     assert up(broker, "two", stop_timeout=31) == {BROKER: f"`{broker.hand.folder}/{BROKER}.unit` has changed"}
+
+
+def test_a_tolerated_content_restarts_nothing_unless_more_has_changed(broker):
+    tolerated = {str(broker.config): hashlib.sha256(b"one").hexdigest()}
+    for check in (True, False, False):
+        assert up(broker, "two", check, tolerated=tolerated) == {}
+    assert "tolerated" not in broker.service(BROKER, tolerated=tolerated).definition()
+    assert list(up(broker, "two", tolerated=tolerated, stop_timeout=31)) == [BROKER]
+    assert list(up(broker, "three", tolerated=tolerated, stop_timeout=31)) == [BROKER]
 
 
 def test_a_server_that_was_started_with_an_edited_file_gets_the_declared_one(broker):

@@ -158,6 +158,11 @@ def test_other_roles_follow_a_role_variable_that_the_inventory_sets() -> None:
     assert usual["worker_send_task_events"] and not settings["worker_send_task_events"]
 
 
+def test_only_a_redis_that_is_the_broker_flushes_each_write() -> None:
+    assert planned(ALONE, stack_broker="redis").redis.flush_each_write
+    assert not planned(ALONE).redis.flush_each_write
+
+
 def test_planning_opens_no_file_and_starts_no_program() -> None:
     planned(ALONE, stack_tls="only", stored=WITH_TLS)  # imports are done after this one
     heard: list[str] | None = []
