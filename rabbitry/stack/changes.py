@@ -31,7 +31,7 @@ EFFECTS = {
     "stored results": "Redis stores results {}, though your code names no backend; `settings` turns that off",
     "broker_transport_options.confirm_publish": "`delay()` raises an error unless the broker has the task",
     "task_acks_late": "A task that is interrupted runs again, so it may run twice",
-    "broker_transport_options.visibility_timeout": "A task that a worker holds for over {} runs twice",
+    "broker_transport_options.visibility_timeout": "The tasks that a dead worker held run again after {}",
     "task_time_limit": "A task without a time limit of its own is killed after {}",
     "task_soft_time_limit": "A task without a soft time limit of its own gets an exception after {}",
     "stop timeout": "A stop or `deploy` waits {} for a running task, and then kills it",

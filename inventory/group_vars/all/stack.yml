@@ -275,8 +275,8 @@ stack_keep_failed_in_deploy: true
 # How many seconds a stopping worker waits for its tasks; if you set a value other than 0, it is also the time limit of tasks that
 # have none. The worker waits longer if the application has a longer time limit.
 stack_longest_task: "{{ 300 | rabbitry.stack.unasked }}"
-# Your longest countdown in seconds; needed mainly if Redis is the broker. An `eta` counts too. On Redis a task that waits longer
-# runs twice. RabbitMQ needs the number with `stack_app_defaults: stack`, where workers hold countdown tasks.
+# Your longest countdown in seconds; rarely needed. An `eta` counts too. RabbitMQ needs the number with `stack_app_defaults: stack`.
+# On Redis it lengthens the visibility timeout, which only workers without Rabbitry's patches need.
 stack_longest_countdown: 3600
 
 ## Beat and Flower

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import time
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from dataclasses import asdict
@@ -19,10 +19,8 @@ from ..health.server_sections import (
     RedisGroup,
     Replica,
     Sentinel,
-    Unacknowledged,
 )
-from ..model import BACKEND, App, Endpoint, Replication
-from ..model_settings import PLAIN
+from ..model import BACKEND, Endpoint, Replication
 from ..redis import queues
 from ..redis.client import NotReady, Refused, Session
 from ..redis.keys import TICKS
@@ -224,7 +222,6 @@ def _full_answer(question: Question) -> RedisAnswer:
                 "open": _is_open(redis),
                 "modules": _modules(redis),
                 "locks": _locks(redis, databases),
-                "unacked": _unacked(redis, databases, question.stack.apps),
             }
     except NotReady as error:
         return {"fault": str(error), "code": ""}
@@ -304,26 +301,3 @@ def _keys(redis: Session, database: str) -> set[str]:
         if cursor == "0":
             break
     return found
-
-
-def _unacked(redis: Session, databases: list[str], apps: Sequence[App]) -> list[Unacknowledged]:
-    """Unacknowledged messages of Celery, in databases that it uses as a broker."""
-    unacknowledged: list[Unacknowledged] = []
-    for name in databases:
-        redis.call("SELECT", name)
-        keys = next((app.client for app in apps if str(app.broker_db) == name), PLAIN)
-        if redis.call("TYPE", keys.held_since) != "zset":
-            continue
-        if taken := queues.taken(redis, keys):
-            now = time.time()
-            waits = [one.due - one.time for one in taken]
-            idle = [one.time for one in taken if one.eta <= now]
-            unacknowledged.append(
-                {
-                    "database": int(name),
-                    "count": int(str(redis.call("ZCARD", keys.held_since))),
-                    "oldest": min(idle, default=now),
-                    "longest": max(waits, default=0.0),
-                }
-            )
-    return unacknowledged

@@ -382,7 +382,7 @@ NO_CELERY_SETTINGS = cast(CelerySettings, dict.fromkeys(CelerySettings.__annotat
 NO_APP_FACTS: AppFacts = {
     "python": "", "packages": {}, "shadows": [], "variables": {}, "results_chosen": False, "hostname": "",
     "error": "", "main": "", "broker": "", "backend": None, "conf": NO_CELERY_SETTINGS,
-    "visibility_timeout": None, "tasks": [], "schedule": {}, "project": {}, "sends_to": [],
+    "tasks": [], "schedule": {}, "project": {}, "sends_to": [],
     "broker_error": "", "backend_error": "", "nodes": None, "idle_with_countdowns": {}, "ignored": [],
     "mixed": [], "fault": "", "unread": "", "overdue": [],
 }  # fmt: skip

@@ -118,17 +118,6 @@ class Lock(TypedDict):
     idle: int | None
 
 
-class Unacknowledged(TypedDict, total=False):
-    """The messages that workers have taken and not acknowledged, in one Redis database used as a broker."""
-
-    database: int
-    count: int
-    oldest: float
-    """Seconds since 1970; tasks that wait for their time are not the oldest."""
-    longest: float
-    """Seconds from taking a task to its time."""
-
-
 class Replica(TypedDict, total=False):
     """What a Redis says of its replication, or why it gave no answer."""
 
@@ -177,7 +166,6 @@ class RedisAnswer(TypedDict, total=False):
     """Whether it needs no password."""
     modules: list[str]
     locks: list[Lock]
-    unacked: list[Unacknowledged]
     group: RedisGroup
     """With replication, also if this Redis does not answer."""
 
@@ -204,12 +192,11 @@ NO_PERSISTENCE: RedisPersistence = {
     "rdb_last_bgsave_status": "", "rdb_last_save_time": "", "rdb_changes_since_last_save": "",
     "aof_enabled": "", "aof_last_write_status": "",
 }  # fmt: skip
-NO_UNACKNOWLEDGED: Unacknowledged = {"database": 0, "count": 0, "oldest": 0.0, "longest": 0.0}
 NO_REPLICA: Replica = {"role": "", "master": "", "link": "", "fault": ""}
 NO_REDIS: RedisAnswer = {
     "fault": "", "code": "", "left_out": "", "versions": {}, "clients": 0, "uptime": 0, "keys": 0,
     "memory": {}, "persistence": {}, "info": {}, "settings": {}, "open": False, "modules": [], "locks": [],
-    "unacked": [], "master": "", "group": {"nodes": {}, "sentinels": {}},
+    "master": "", "group": {"nodes": {}, "sentinels": {}},
 }  # fmt: skip
 
 

@@ -90,7 +90,6 @@ class Project:
     countdown_file: str = ""
     workers_hold_countdowns: bool = True
     """False where RabbitMQ holds them, which takes quorum queues and no direct exchange."""
-    visibility_timeout: float = 3600
     is_table_unused: bool = False
     """Whether django-celery-beat is among Django's applications, and not the scheduler."""
     addresses: Sequence[TriedAddress] = ()
@@ -175,7 +174,6 @@ class CommonFacts(TypedDict, total=False):
     backend: str | None
     """Like `broker` a URL without a password, "" for none."""
     conf: CelerySettings
-    visibility_timeout: float | None
     tasks: list[str]
     schedule: dict[str, str]
     """{entry: task}."""

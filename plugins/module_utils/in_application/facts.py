@@ -89,7 +89,6 @@ def add_settings(found: PrintedFacts, app: Any) -> None:
     found["main"] = app.main
     found["broker"], found["backend"] = map(_shown, (conf.broker_url, conf.result_backend))
     found["conf"] = cast(CelerySettings, {name: conf.get(name) for name in CelerySettings.__annotations__})
-    found["visibility_timeout"] = (conf.broker_transport_options or {}).get("visibility_timeout")
     found["ignored"] = ignored_settings(app)
     found["tasks"] = sorted(name for name in app.tasks if not name.startswith("celery."))
     found["schedule"] = {name: str(entry.get("task")) for name, entry in (conf.beat_schedule or {}).items()}

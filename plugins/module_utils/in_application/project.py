@@ -238,7 +238,6 @@ def _facts(app: Any) -> Project:
         countdown=source.countdown[0],
         countdown_file=source.countdown[1] if source.countdown[0] else "",
         workers_hold_countdowns=workers_hold_countdowns(app),
-        visibility_timeout=(app.conf.broker_transport_options or {}).get("visibility_timeout") or 3600,
         is_table_unused=has_table and not is_table_used,
         addresses=address_trial.tried_addresses(app),
         other_database=address_trial.unused_database(),

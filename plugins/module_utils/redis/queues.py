@@ -26,7 +26,7 @@ RETURNING = 100.0
 
 
 class Taken(NamedTuple):
-    """A message that a worker took at `time`, and has not acknowledged; `eta` is 0 without a countdown."""
+    """An unacknowledged message, which a worker took or last renewed at `time`; `eta` is 0 without one."""
 
     tag: str
     id: str

@@ -241,13 +241,13 @@ WORKERS = {
         more="The worker waits longer if the application has a longer time limit.",
     ),
     "stack_longest_countdown": Setting(
-        "your longest countdown in seconds; needed mainly if Redis is the broker",
+        "your longest countdown in seconds; rarely needed",
         3600,
         minimum=0,
         maximum=YEAR,
         scope="shared",
-        more="An `eta` counts too. On Redis a task that waits longer runs twice. RabbitMQ needs the number"
-        " with `stack_app_defaults: stack`, where workers hold countdown tasks.",
+        more="An `eta` counts too. RabbitMQ needs the number with `stack_app_defaults: stack`. On Redis it"
+        " lengthens the visibility timeout, which only workers without Rabbitry's patches need.",
     ),
 }
 

@@ -150,9 +150,8 @@ def _delivery(default: str, exchange: str, queue_type: str, celery_set: str) -> 
 
 
 def _through_redis(visibility_timeout: int) -> dict[str, Any]:
-    """Settings by which Redis gives no task to a second worker while the first one holds it.
-
-    Redis knows nothing of acknowledgements: workers put a message back that is older than the timeout.
+    """Settings for Redis as the broker, which knows nothing of acknowledgements: workers put a message back
+    whose holder has not renewed it (rabbitry_redis.py) within the timeout.
     """
     return {
         "broker_transport_options": {

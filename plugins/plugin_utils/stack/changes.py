@@ -34,7 +34,7 @@ REASONS: dict[str, Reason] = {
     **dict.fromkeys(BROKER_FAILOVER, ("a client soon leaves a broker that is down", "")),
     **dict.fromkeys(("task_time_limit", "task_soft_time_limit"), LIMITED),
     CONFIRMS: ("a send fails unless the broker has taken the task", ""),
-    VISIBILITY: ("a task that is held for longer runs twice", "stack_longest_countdown"),
+    VISIBILITY: ("a dead worker's tasks return after that", "stack_longest_countdown"),
     "worker_prefetch_multiplier": ("the inventory says so", "stack_prefetch"),
     "worker_send_task_events": ("Flower shows each task", "stack_task_records"),
     "beat_scheduler": ("the inventory says so", "stack_app_scheduler"),
@@ -101,6 +101,9 @@ def _environment(app: App, report: Report) -> Iterator[Change]:
         expires = report.settings.get("result_expires")
         kept = f"for {age(expires)}" if isinstance(expires, int | float) and expires else "for ever"
         yield Change("stored results", None, kept, "with `settings` none are stored", "stack_app_results")
+    if app["results"] == "redis":
+        why = "a restart loses no result; `result_backend_always_retry = False` ends that"
+        yield Change("wait for Redis", None, "up to 5 min", why, "")
     why = "it adds settings, and applies the patches"
     yield Change("loader", "app", "rabbitry_loader", why, "")
     yield Change("patches", None, "for known bugs", "docs/reference/celery-patches.md lists them", "")

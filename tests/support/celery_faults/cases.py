@@ -30,7 +30,8 @@ FAULTS = {
     ),
     "waiting_sends": ("lost", "sent"),
     "sentinel_port": ([6379, 6379], [6380, 6379]),
-    "result_retries": (["lost", "lost"], ["stored", "lost"]),
+    "result_retries": (["lost", "lost", "lost"], ["stored", "stored", "lost"]),
+    "renewed_holds": ([], [15, "ZADD", "unacked_index", "XX", ["held"]]),
     "delivery_limit": ([30, []], [20, []]),
     "gathered_events": ([10, 10], [0, 1]),
     "countdown_prefetch": (8, 20),
@@ -67,6 +68,8 @@ CASES = {
     "unconfirmed_events": ("unconfirmed_events", {}),
     **{name: (name, {}) for name in ("lost_host", "backlog_after_countdowns")},
     "lost_host, RabbitMQ 3.10": ("lost_host", {"RABBITMQ": "3.10.8"}),
+    "spawned_child": ("spawned_child", {}),
+    "no retries": ("result_retries", {"SETTINGS": '{"result_backend_always_retry": false}'}),
     "own_transport": ("own_transport", {}),
     "redis": ("delivery_limit", {"CELERY_BROKER_URL": "redis://r1/15"}),
 }

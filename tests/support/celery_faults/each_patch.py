@@ -13,7 +13,6 @@ FOR_QUORUM = {
     "missing_queues": (5, 6),
     "retry_headers": (5, 6, 3),
 }
-FIXED_IN = {**FOR_QUORUM, "result_retries": (5, 5)}
 
 
 class EachPatch:
@@ -32,7 +31,7 @@ class EachPatch:
             assert without["seen"] == "no such step" and name not in patched["applied"]
         elif name in FOR_QUORUM and patched["celery"] < [5, 5]:
             assert name not in patched["applied"]
-        elif name in FIXED_IN and tuple(patched["celery"]) >= FIXED_IN[name]:
+        elif name in FOR_QUORUM and tuple(patched["celery"]) >= FOR_QUORUM[name]:
             assert without["seen"] == FAULTS[name][1] and name not in patched["applied"]
         else:
             assert (without["seen"], patched["seen"]) == FAULTS[name]
@@ -54,6 +53,12 @@ class EachPatch:
 
     def test_only_a_task_waits_for_its_confirm(self, told):
         assert told["unconfirmed_events"]["seen"] == [False, False, True]
+
+    def test_a_spawned_child_waits_for_redis_and_a_web_server_does_not(self, told):
+        assert told["spawned_child"]["seen"] == ["lost", "stored"]
+
+    def test_no_worker_waits_for_redis_if_the_application_forbids_retries(self, told):
+        assert told["no retries"]["seen"] == ["lost"] * 3
 
     def test_a_refused_task_is_still_an_error(self, told):
         assert told["refused_messages"]["seen"] == ["", "tasks"]

@@ -24,6 +24,7 @@ from amqp.exceptions import MessageNacked, ResourceLocked
 from broker import Cluster, Endless
 from celery.utils.imports import symbol_by_name
 from kombu.transport import pyamqp
+from redis_scenes import renewed_holds, result_retries, spawned_child  # noqa: F401 - they are scenes
 from workers import Reminders, shop, start, worker
 
 LOG = []
@@ -74,24 +75,6 @@ def sentinel_port(cluster):
     redis.Redis.sentinel_masters = lambda *_, **__: {"stack": state, "another": state}
     pool = shop().backend.client.connection_pool
     return [pool.get_master_address()[1], pool.sentinel_manager.discover_master("another")[1]]
-
-
-def result_retries(cluster):
-    """What becomes of a result after one lost connection to Redis, and after an error that is no outage."""
-    backend, errors, seen = worker(shop()).app.backend, [], []
-
-    def get(key):
-        if errors:
-            raise errors.pop()
-
-    backend.get, backend.set = get, lambda *_: seen.append("stored")
-    for error in (redis.ConnectionError(), TypeError()):
-        errors.append(error)
-        try:
-            backend.store_result("a", 5, "SUCCESS")
-        except type(error):
-            seen.append("lost")
-    return seen
 
 
 def delivery_limit(cluster):

@@ -24,7 +24,7 @@ ONE_HOST = {
     "RABBITRY_QUEUE_TYPE": "classic",
 }
 OF_A_WORKER = sorted(
-    {*FAULTS} - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers", "result_retries"}
+    {*FAULTS} - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers", "renewed_holds"}
 )
 # {patch: a statement that takes away what the patch relies on}
 MOVED = {

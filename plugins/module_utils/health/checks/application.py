@@ -162,18 +162,12 @@ def rate_limit(stack: Stack, evidence: Evidence) -> Finding | None:
 
 
 def long_countdown(stack: Stack, evidence: Evidence) -> Finding | None:
-    """The code has a countdown that is longer than the broker lets a worker hold a task."""
+    """The code has a countdown that is longer than RabbitMQ lets a worker hold a task."""
     project = _project(evidence)
     if not project:
         return None
     seconds = math.ceil(project.countdown)
     has = f"{project.countdown_file} sends a task with a countdown of {seconds} s"
-    if not stack.has_amqp and seconds > project.visibility_timeout:
-        return Finding(
-            f"{has}, and Redis delivers it again after the `visibility_timeout` of "
-            f"{project.visibility_timeout:.0f} s: it runs more than once",
-            command=f"write `stack_longest_countdown: {seconds}`, or raise your own `visibility_timeout`",
-        )
     timeout = stack.app.consumer_timeout
     if project.workers_hold_countdowns and 0 < timeout < seconds:
         raised = "have its `consumer_timeout` raised, then " if BROKER in stack.managed else ""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import re
 from dataclasses import replace
 
@@ -10,7 +9,6 @@ from ...model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEARLY_FULL, NEVER, SHORT, STALLED
-from ..server_sections import NO_UNACKNOWLEDGED
 from ..servers import REFUSED, WRITES
 from .service import down, server_finding, service_of
 
@@ -252,32 +250,3 @@ def compromised(stack: Stack, evidence: Evidence) -> Finding | None:
         if "Redis" in str(suspicion["message"])
     ]
     return Finding(signs[0], tuple(signs[1:])) if signs else None
-
-
-# Celery's default, in seconds.
-VISIBILITY_TIMEOUT = 3600
-HOUR = 3600
-
-
-def visibility_timeout(stack: Stack, evidence: Evidence) -> Finding | None:
-    """A worker has not acknowledged a task for so long that Redis will soon deliver it a second time."""
-    timeout = float(evidence.app["visibility_timeout"] or VISIBILITY_TIMEOUT)
-    for unacked in evidence.redis_details["unacked"]:
-        held = f"database {unacked['database']}: {unacked['count']} in unacked_index"
-        if (wait := (NO_UNACKNOWLEDGED | unacked)["longest"]) > timeout:
-            needed = HOUR * math.ceil(wait / HOUR)
-            return Finding(
-                f"a countdown task waits {wait / 60:.0f} minutes at a worker: after {timeout / 60:.0f} "
-                "minutes another worker gets it too, and it runs twice",
-                (held,),
-                lines=f"stack_longest_countdown: {needed}" if not stack.has_amqp else "",
-            )
-        age = evidence.time - unacked["oldest"]
-        # Report it at half of the timeout, before the task runs a second time.
-        if age > timeout / 2:
-            return Finding(
-                f"a task that a worker took {age / 60:.0f} minutes ago is not acknowledged: after "
-                f"{timeout / 60:.0f} minutes it will run again",
-                (held,),
-            )
-    return None

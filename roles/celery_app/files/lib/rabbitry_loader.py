@@ -20,7 +20,7 @@ import rabbitry_patches
 from celery.app.defaults import NAMESPACES, flatten
 from celery.app.utils import Settings
 from celery.loaders.app import AppLoader
-from celery.signals import before_task_publish
+from celery.signals import before_task_publish, celeryd_after_setup, worker_process_init
 from kombu import Exchange, Queue
 from kombu.transport import TRANSPORT_ALIASES
 
@@ -47,6 +47,9 @@ class Loader(AppLoader):
         self.gives_queues = True
         # An application has its loader before its first connection.
         rabbitry_patches.patch_client()
+        # For workers that are started by hand, and for children that are spawned, as on macOS.
+        for signal in (celeryd_after_setup, worker_process_init):
+            signal.connect(rabbitry_patches.patch_for_redis)
         if CONFIRMS in stack_settings():
             import_module("rabbitry_sending").confirm_by_default(self.app)
         if records_outcomes():

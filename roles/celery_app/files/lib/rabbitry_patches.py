@@ -6,7 +6,6 @@ rabbitry_redbeat `shared_lock`. RABBITRY_PATCHES_OFF is `all`, or a list: docs/r
 
 from __future__ import annotations
 
-import json
 import logging
 import os
 import re
@@ -16,7 +15,6 @@ from dataclasses import dataclass
 from functools import lru_cache
 from importlib import import_module
 from operator import attrgetter
-from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 from uuid import uuid4
@@ -143,7 +141,7 @@ def patch_worker(instance: Any, **_: object) -> None:
     patch_client(is_amqp)
     patch_service(instance.app)
     wanted = [delivery_limit, gathered_events, short_mingle]
-    wanted += [result_retries] if instance.app.conf.get("result_backend_always_retry") else []
+    patch_for_redis(instance)
     if is_amqp:
         wanted += [command_queue, delayed_delivery, countdown_prefetch]
         wanted += [exact_bindings] if os.environ.get("RABBITRY_EXACT_KEYS") else []
@@ -151,6 +149,17 @@ def patch_worker(instance: Any, **_: object) -> None:
     for one in wanted:
         one.apply(instance)
     logger.info("Rabbitry's patches in this worker: %s", ", ".join(sorted(applied)) or "none")
+
+
+def patch_for_redis(instance: Any = None, **_: object) -> None:
+    """Apply the patches for Redis in a worker `instance`, or without one in a child of its pool."""
+    app = instance.app if instance else import_module("celery").current_app
+    has_redis = any(base.__name__ == "RedisBackend" for base in type(app.backend).__mro__)
+    if has_redis and result_retries.name not in applied:
+        result_retries.apply(app.backend.app)
+    is_broker = instance and app.connection_for_read().transport.driver_type == "redis"
+    if is_broker and renewed_holds.name not in applied:
+        renewed_holds.apply(instance)
 
 
 @patch("kombu", "kombu.transport.pyamqp:Connection.Channel.basic_publish_confirm", since=(5, 2), before=(6,))
@@ -205,19 +214,7 @@ def sentinel_port() -> None:
 
     The master has a port with TLS and one without while a stack changes over, and sentinels name only one.
     """
-    from redis.sentinel import Sentinel
-
-    stack = json.loads(Path(__file__).with_name("stack_settings.json").read_text(encoding="utf-8"))
-    master = stack["settings"].get("result_backend_transport_options", {}).get("master_name")
-    usual = Sentinel.discover_master
-
-    def discover_master(self: Sentinel, service_name: str, *args: Any, **options: Any) -> Any:
-        found = usual(self, service_name, *args, **options)
-        return (
-            (found[0], stack["master_port"]) if service_name == master and "master_port" in stack else found
-        )
-
-    Sentinel.discover_master = discover_master
+    import_module("rabbitry_redis").use_port_for_clients()
 
 
 @patch(
@@ -235,11 +232,16 @@ def delivery_limit(worker: Any) -> None:
     import_module("rabbitry_deliveries").limit_deliveries(worker)
 
 
-@patch("celery", "celery.backends.redis:RedisBackend.exception_safe_to_retry", since=(5, 2), before=(5, 5))
-def result_retries(worker: Any) -> None:
-    """Let `result_backend_always_retry` work with Redis, so that a failover loses no result."""
-    backend = import_module("celery.backends.redis").RedisBackend
-    backend.exception_safe_to_retry = lambda self, error: isinstance(error, self.connection_errors)
+@patch("celery", "celery:Celery._get_backend", since=(5, 2), before=(6,))
+def result_retries(app: Any) -> None:
+    """Let a worker wait for a Redis that restarts, so that it loses no result and no part of a chord."""
+    import_module("rabbitry_redis").wait_for_redis(app)
+
+
+@patch("kombu", "kombu.transport.virtual:QoS._dirty", since=(5, 2), before=(6,))
+def renewed_holds(worker: Any) -> None:
+    """Keep Redis from giving a living worker's tasks to a second one after the visibility timeout."""
+    import_module("rabbitry_redis").renew_holds(worker)
 
 
 @patch(

@@ -157,11 +157,11 @@ def test_a_countdown_that_the_broker_does_not_allow_is_named(tmp_path: Path) -> 
     code = "def remind(): mail.apply_async(eta=datetime.now() + timedelta(days=1), countdown=2 * 60)\n"
     report = imported(tmp_path, {"shop.py": HEAD + MAIL + code})
     on_redis = replace(STACK, endpoints=replace(STACK.endpoints, amqp=None))
-    (warning,) = said(report, on_redis)
-    assert "shop.py sends a task with a countdown of 86400 s" in warning
-    assert "`visibility_timeout` of 3600 s" in warning and "`stack_longest_countdown: 86400`" in warning
+    assert said(report, replace(on_redis, apps=(replace(STACK.app, consumer_timeout=0),))) == []
     (warning,) = said(report, replace(STACK, apps=(replace(STACK.app, consumer_timeout=1800),)))
+    assert "shop.py sends a task with a countdown of 86400 s" in warning
     assert "RabbitMQ disconnects a worker that holds a task for more than 1800 s" in warning
+    assert "`stack_longest_countdown: 86400`" in warning
     assert said(report) == []
 
 

@@ -1,9 +1,7 @@
-"""What is asked of Redis, by a server of prepared answers: no password, modules, locks, held messages."""
+"""What is asked of Redis, by a server of prepared answers: no password, modules, locks."""
 
 from __future__ import annotations
 
-import json
-from datetime import UTC, datetime
 from typing import Any, ClassVar, Self
 
 import pytest
@@ -38,8 +36,6 @@ class Server:
         pass
 
     def pairs(self, *words: str) -> dict[str, str]:
-        if words[0] == "ZRANGE":
-            return {"waits": "1795460000", "runs": "1795460548.5", "gone": "1795460549"}
         if words[0] == "ACL":
             return {"flags": self.flags}
         if words[:2] == ("CONFIG", "GET") and len(words) > 3:
@@ -65,21 +61,7 @@ class Server:
                 return 12
             case ("TTL", key):
                 return keys.get(key, -2)
-            case ("TYPE", "unacked_index"):
-                return "zset" if "unacked_index" in keys else "none"
-            case ("HMGET", _, *tags):
-                return [MESSAGES[tag] for tag in tags]
-            case ("ZCARD", _):
-                return 3
         return None
-
-
-LATER = datetime(2100, 1, 1, tzinfo=UTC)
-MESSAGES = {
-    "waits": json.dumps([{"headers": {"eta": LATER.isoformat()}}, "tasks", "default"]),
-    "runs": json.dumps([{"headers": {"eta": None}}, "tasks", "default"]),
-    "gone": None,
-}
 
 
 @pytest.fixture
@@ -101,7 +83,6 @@ def test_a_healthy_redis(server: type[Server], monkeypatch: pytest.MonkeyPatch) 
         "open": False,
         "modules": ["vectorset"],
         "locks": [],
-        "unacked": [],
     }
 
 
@@ -124,14 +105,10 @@ def test_locks_tell_their_task_and_not_its_arguments(server: type[Server]) -> No
     assert "4111" not in str(found)
 
 
-def test_messages_that_are_held_and_a_missing_password(server: type[Server]) -> None:
-    server.databases, server.flags = {"9": {"unacked_index": -1}}, "['on', 'nopass']"
+def test_a_missing_password(server: type[Server]) -> None:
+    server.flags = "['on', 'nopass']"
     found = redis.collect(QUESTION, Depth.FULL)
-    assert found is not None
-    # The one that was taken first waits for its time.
-    wait = LATER.timestamp() - 1795460000
-    assert found["unacked"] == [{"database": 9, "count": 3, "oldest": 1795460548.5, "longest": wait}]
-    assert found["open"]
+    assert found is not None and found["open"]
 
 
 @pytest.mark.parametrize(

@@ -65,7 +65,7 @@ CHECKS: dict[str, Check] = {
         redis.eviction, redis.fd_limit, redis.configuration_invalid, redis.file_owner,
         redis.bind_unavailable, redis.data_unreadable, redis.sandbox_dir,
         redis.auth, redis.password_missing, redis.compromised,
-        redis.visibility_timeout, once.lock_stuck, redis_replication.read_only_replica,
+        once.lock_stuck, redis_replication.read_only_replica,
     )
 }  # fmt: skip
 
@@ -203,18 +203,6 @@ def test_a_lock_that_nobody_gives_back(lock: dict[str, Any], queues: Any, late: 
     found = named(host(locks=[lock], queues=queues, late=late))
     assert sorted(found) == (["lock_stuck"] if told else [])
     assert told in "".join(one.wrong for one in found.values())
-
-
-@pytest.mark.parametrize(("age", "told"), [(60, False), (3000, True)])
-def test_a_message_that_is_held_for_long(age: int, told: bool) -> None:
-    held = {"database": 9, "count": 1, "oldest": NOW - age}
-    assert ("visibility_timeout" in named(host(unacked=[held]))) is told
-
-
-def test_a_countdown_that_is_longer_than_redis_was_told() -> None:
-    held = {"database": 15, "count": 1, "oldest": NOW, "longest": 5000.0}
-    assert "visibility_timeout" not in named(host(unacked=[{**held, "longest": 3000.0}]))
-    assert "it runs twice" in named(host(unacked=[held]))["visibility_timeout"].wrong
 
 
 def test_checks_say_nothing_of_a_host_without_redis() -> None:
