@@ -151,7 +151,8 @@ def tick_strategy(task: Task, _app: Celery, consumer: Any, **_: object) -> Calla
     def take(message: Any, _body: object, ack: Callable[..., None], *_: object) -> None:
         ack(logger, consumer.connection_errors)
         try:
-            client = getattr(task.backend, "client", None)
+            # The application's own client waits for a Redis that is away, and would record old ticks.
+            client = rabbitry_call.client(task.app) or getattr(task.backend, "client", None)
         except Exception:
             logger.exception(NOT_RECORDED)
             return
