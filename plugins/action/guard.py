@@ -13,8 +13,7 @@ from ..module_utils.arguments.guard import ARGUMENTS
 from ..module_utils.layout import LINUX
 from ..plugin_utils import dry_state, guard, passwords, tags
 from ..plugin_utils.fault import Fault, refusal
-from ..plugin_utils.stack import application_facts
-from ..plugin_utils.stack.apps import ONLY
+from ..plugin_utils.inventory import numbers
 from .from_disk import ModuleRunner
 
 Vars = dict[str, Any]
@@ -50,7 +49,7 @@ class ActionModule(ModuleRunner):
                 with suppress(OSError):  # the first task that needs the folder reports it
                     passwords.drop_emptied(dry_state.state_for_run(state))
                 if arguments["labels"] is not None:
-                    result["knows_more"] = self.knows_more(state, arguments["labels"] or [ONLY])
+                    result["knows_more"] = self.knows_more(state, arguments["labels"])
         return {**result, **refusal(faults)} if faults else {**result, "changed": False}
 
     def judge_host(self, env: str, host: str, given: Vars) -> list[Fault]:
@@ -71,7 +70,7 @@ class ActionModule(ModuleRunner):
         """Whether the host may know passwords, or how the applications `labels` were set up, that the
         controller's `state` lacks.
         """
-        if not passwords.is_lacking(state) and application_facts.knows_defaults(str(state), labels):
+        if not passwords.is_lacking(state) and numbers.knows_applications(state, labels):
             return False
         # Without root, as on a Mac, the stack's folders are not known yet.
         has_stack = f"test -e {LINUX.state} -o -e {LINUX.configuration}"

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
+from ..plugin_utils.inventory import numbers
 from ..plugin_utils.stack import application_facts
 from ..plugin_utils.stack.apps import ONLY
 from .from_disk import ModuleRunner
@@ -23,14 +25,18 @@ class ActionModule(ModuleRunner):
                 **result,
                 **self.run_module("rabbitry.stack.installed_applications", arguments, task_vars),
             }
-        if application_facts.knows_defaults(state, arguments.get("labels") or [ONLY]):
+        if numbers.knows_applications(Path(state), arguments.get("labels") or []):
             return {**result, "skipped": True}
         answer = self.run_module("rabbitry.stack.installed_applications", arguments, task_vars)
+        # The next description is made from the inventory, which may have lost an application since.
+        for label, record in numbers.described(Path(state)).items():
+            application_facts.remember(state, label, only_missing=True, db=record.db, module=record.module)
         for name, found in answer.pop("applications", {}).items():
-            found.pop("module", None)
+            present = {key: found.pop(key) for key in ("db", "module", "with_keys") if key in found}
             if "names" in found:
                 declared = found.pop("names"), found.pop("queue_type")
                 found["queues"] = application_facts.queues_of_earlier_release(*declared)
             application_facts.remember(state, name or ONLY, only_missing=True, **found)
+            application_facts.remember(state, name or ONLY, **present)
         # Preflight says better why no module runs on a host, and then ends the run.
         return {**result, **answer, "failed": False}

@@ -32,7 +32,8 @@ class ActionModule(ModuleRunner):
             contents = [base64.b64decode(answer["content"]) for answer in answers if answer.get("content")]
             passwords.take_over(state, contents, every=every)
             return {**result, "changed": False}
-        if not every and not passwords.is_lacking(state):
+        names = arguments.get("labels") or ()
+        if not (every or passwords.is_lacking(state) or passwords.lacks_numbers(state, names)):
             return {**result, "skipped": True}
         answer = self.run_module("ansible.builtin.slurp", {"src": arguments["file"]}, given)
         if answer.get("unreachable"):

@@ -23,7 +23,7 @@ from ..plugin_utils import dry_state, passwords, reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.fingerprint import changed_parts
-from ..plugin_utils.inventory import variable_files, variables
+from ..plugin_utils.inventory import numbers, variable_files, variables
 from ..plugin_utils.inventory.apps import applications, needs_others
 from ..plugin_utils.inventory.broker_kind import check_server
 from ..plugin_utils.inventory.programs import judge_packages
@@ -67,9 +67,9 @@ Vars = dict[str, Any]
 class Inventory:
     """One host's resolved and checked inventory variables, and the `faults` that were found so far.
 
-    `given` are all variables, `values` the resolved `stack_*` ones, `stack` the valid ones of these, and
-    `refused` the values of the others. `selected` says whether roles may run on the host. `kept` are the
-    labels of the applications whose releases stay as they are.
+    `given` are all variables, `values` the resolved `stack_*` ones, `stack` the valid ones of these.
+    `selected` says whether roles may run on the host. `kept` are the labels of the applications whose
+    releases stay as they are.
     """
 
     given: Vars
@@ -77,11 +77,11 @@ class Inventory:
     roles: dict[str, dict[str, Option]]
     values: Vars
     stack: StackVariables
-    refused: list[Any]
     target: questions.TargetHost
     selected: bool
     kept: list[str]
     planned_apps: list[App]
+    planned: gather.Planned
     faults: list[Fault]
 
     @property
@@ -165,6 +165,7 @@ class ActionModule(ModuleRunner):
         warnings += unapplied
         if faults:
             return {**result, **refusal(faults)}
+        numbers.save(inventory.state, inventory.planned.records)
         work |= {"kept": releases.kept, "replaced": releases.replaced}
         for line in releases.remarks:
             Display().display(f"{target.host}: {line}")
@@ -236,11 +237,11 @@ class ActionModule(ModuleRunner):
             roles=roles,
             values=values,
             stack=stack,
-            refused=planned.refused,
             target=target,
             selected=target.host in selected,
             kept=planned.plan["kept"] if planned.plan else [],
             planned_apps=planned.plan["apps"] if planned.plan else [],
+            planned=planned,
             faults=faults,
         )
 
@@ -335,7 +336,7 @@ def read_roles(
     # After a fault in the inventory, the roles' variables that use the same value would only repeat it.
     faults += [] if faults else unresolved
     for variables_of_app in role_variables:
-        faults += variables.read_roles(variables_of_app, inventory.roles, inventory.refused)
+        faults += variables.read_roles(variables_of_app, inventory.roles, inventory.planned.refused)
     faults += check_server(stack, role_variables[0])
     faults[:] = dict.fromkeys(faults)
     target = inventory.target

@@ -7,7 +7,7 @@ DOCUMENTATION = """
 module: installed_applications
 short_description: Tell how the applications of a host were set up
 description:
-  - Reads which defaults each application has, and the report of its release in use. The action saves them in
+  - Reads each application's defaults, Redis database and report of its release. The action saves them in
     the environment's state where that lacks them, as in a new clone, and asks no host otherwise.
 options:
   directory:
@@ -48,7 +48,8 @@ from ..module_utils.releases.installed import applications
 def main() -> None:
     with ansible_module(ARGUMENTS) as module:
         project = module.params["project"]
-        found = in_containers.applications(project) if project else applications()
+        asks = bool(module.params["labels"])
+        found = in_containers.applications(project) if project else applications(asks_redis=asks)
         module.exit_json(changed=False, applications=found)
 
 

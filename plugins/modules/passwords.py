@@ -15,6 +15,7 @@ options:
   directory: {description: State directory of the environment on the controller., type: path, required: true}
   every: {description: Whether to replace existing passwords too., type: bool, required: true}
   file: {description: The file in which a host keeps the passwords; for the first call., type: path}
+  labels: {description: The entries of C(stack_apps) whose numbers are needed., type: list, elements: str}
   found: {description: Name of the variable that the first call has registered., type: str}
 """
 

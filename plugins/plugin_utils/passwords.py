@@ -18,7 +18,7 @@ from .fault import Fault
 
 SECRETS = "secrets"
 # Below SECRETS.
-CERTIFICATES = "certificates"
+CERTIFICATES, NUMBERS = "certificates", "numbers"
 # The suffix of a file that Ansible's lookup `password` keeps beside a password while it reads or writes it.
 LOCK = ".ansible_lockfile"
 # What the services have had since the last `up`.
@@ -28,6 +28,7 @@ KNOWN = "known-passwords.json"
 SCHEMA = 1
 # A host keeps those that its services work with; what is not named here is the broker's.
 PLACES = {
+    NUMBERS: {"brokers", "backends", *APPLICATION_GROUPS},
     "redis": {"backends"},
     "flower": {"dashboard"},
     "secret_key": {*APPLICATION_GROUPS},
@@ -116,6 +117,11 @@ def is_lacking(state: Path) -> bool:
     password files is gone.
     """
     return is_new(state) or bool(read_history(state)["files"] - set(read_generated(state)))
+
+
+def lacks_numbers(state: Path, names: Iterable[str]) -> bool:
+    """Whether one of these entries of `stack_apps` has no record of its numbers in this checkout."""
+    return not all((state / SECRETS / NUMBERS / f"{name}.json").exists() for name in names)
 
 
 def take_over(state: Path, found: Iterable[bytes], *, every: bool = False) -> bool:

@@ -96,9 +96,10 @@ class Shares:
         name = self.owner_of(db)
         if not self.takes(name):
             return None
-        # An inventory's applications keep their numbers. A project's number may have been another's.
+        # A project's number may have been another's, and so may that of an application that had another one.
+        is_doubtful = name in self.projects or name in {owner.name for owner in self.then}
         unknown = f"the backup does not say whose Redis database {db} was"
-        if name in self.projects and not self.ask(f"`{name}` has it now, and {unknown}. Was it `{name}`'s?"):
+        if is_doubtful and not self.ask(f"`{name}` has it now, and {unknown}. Was it `{name}`'s?"):
             self._lines[f"left out: keys that may not be `{name}`'s: {unknown}; without `--yes` it asks"] = (
                 None
             )

@@ -128,6 +128,8 @@ def types() -> str:
     text += _class("StackVariables(TypedDict)", about, STACK, " | None")
     text += "    # The labels of the applications that have only the servers.\n"
     text += "    servers_only: NotRequired[list[str]]\n"
+    text += "    # The Redis database of the single application.\n    only_db: NotRequired[int]\n"
+    text += "    # The first application, if it was removed.\n    lacks_first: NotRequired[str]\n"
     own = {name: setting for name, setting in STACK.items() if setting.scope == "stack"}
     values = _class("StackValues", "The checked settings that belong to no application.", own)
     return text + values.replace("class ", "@dataclass(frozen=True, kw_only=True, repr=False)\nclass ", 1)

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import DATABASE, database
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import (
     LAST_DATABASE,
+    given_databases,
     own_database,
 )
 
@@ -110,7 +111,7 @@ def _chosen(environment: Environment, stack: Stack | None, project: Project, ser
     numbers = list(range(1, (LAST_DATABASE + 1) // (2 if server.is_broker else 1)))
     numbers.sort(key=lambda number: (not is_free(own_database(number)), number != project.db))
     for number in numbers:
-        if is_free(number) and (not server.has_own_tasks_database or is_free(LAST_DATABASE - number)):
+        if all(map(is_free, given_databases(number, server.has_own_tasks_database))):
             return replace(project, db=number, is_provisional=server.with_keys is None)
     reasons = [f"the projects {listed(other.name for other in others)} have theirs"] if others else []
     reasons += [f"the databases {', '.join(map(str, with_keys))} have keys"] if with_keys else []

@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import
     database,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact_types import TriedAddress
-from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import LAST_DATABASE
+from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import given_databases
 
 from rabbitry.detect.parsing.source_files import SourceFiles
 from rabbitry.dev_shared import own_broker
@@ -46,6 +46,9 @@ def of_stack(environment: Environment, stack: Stack | None) -> Uses:
     """Find who uses each part of the servers now: by the numbers and names that the stack has given, and by
     what each project's files name and its last import has shown. `stack` is None before the first `up`.
     """
+    # Every command imports this module, and few need the inventory's schema.
+    from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.numbers import read
+
     uses = Uses([kind for service in (stack.managed if stack else ()) for kind in KINDS[service]])
     uses.add(GUEST, [Part(VHOST, GUEST_VHOST), Part(USER, GUEST)])
     projects = project_folder.recorded(environment.state)
@@ -56,14 +59,19 @@ def of_stack(environment: Environment, stack: Stack | None) -> Uses:
         uses.add(owner.name, _seen_by_dev(environment, owner.name))
     for project in projects:
         uses.add(project.name, [database(project.db), *named_in(project.folder)])
+    try:
+        records = read(environment.state)
+    except ValueError as error:
+        raise StackError(str(error), "./inv secrets --fetch") from error
+    for name, record in records.items():
+        uses.add(name, map(database, [record.db, *record.former]))
     return uses
 
 
 def parts_of(owner: Owner, stack: Stack | None) -> list[Part]:
     """The parts of the servers that the stack gives an application or a project."""
     if stack and not stack.has_amqp:
-        has_two = stack.apps[0].broker_db != stack.apps[0].db
-        return [database(owner.db), *([database(LAST_DATABASE - owner.db)] if has_two else [])]
+        return [*map(database, given_databases(owner.db, stack.apps[0].broker_db != stack.apps[0].db))]
     return [database(owner.db), Part(VHOST, owner.vhost), Part(USER, owner.user)]
 
 

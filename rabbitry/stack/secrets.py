@@ -10,7 +10,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BACKEND, BROKER, Stack
 
 # Files in the folder of secrets that are not passwords and stay when passwords are deleted.
-KEPT = ("secret_key", "secret_keys", "erlang_cookie", "certificates")
+KEPT = ("secret_key", "secret_keys", "erlang_cookie", "certificates", "numbers")
 
 
 def read(environment: Environment) -> Mapping[str, str]:

@@ -82,6 +82,12 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/contributing/repository.py": ("rabbitry", "pathspec"),
     # It names the ports that a firewall must guard.
     "rabbitry/projects/servers.py": ("rabbitry", f"{COLLECTION}.plugins.plugin_utils.schema.ports", *SHARED),
+    # It reads which databases the playbooks have given to the inventory's applications.
+    "rabbitry/projects/uses.py": (
+        "rabbitry",
+        *SHARED,
+        f"{COLLECTION}.plugins.plugin_utils.inventory.numbers",
+    ),
     # It notes the deleted passwords as the playbooks do.
     "rabbitry/projects/leftovers.py": ("rabbitry", *PURE),
     # It asks the schema which variables are an application's, and reads the user's lists.

@@ -139,8 +139,8 @@ stack_rabbitmq_vendor_key: ""
 # The list of applications, if the stack runs more than one. Each has its own virtual host, account, environment, workers, schedule
 # and Flower: `[{name: shop, source: /home/me/shop, queues: [default, mails]}]`. The keys of an entry are the variables of an
 # application without `stack_app_`, `stack_` and `_enabled`. A key that is not about the code, such as `prefetch`, has the
-# variable's value unless the entry sets it. `vhost`, `user` and `module` are the entry's name. `db` of Redis and `flower_port`
-# count up, so a new entry goes to the end.
+# variable's value unless the entry sets it. `vhost`, `user` and `module` are the entry's name. Each entry gets a free `db` of Redis
+# and a `flower_port` once, and keeps them wherever it stands in the list.
 stack_apps: []
 
 ## The application

@@ -4,16 +4,21 @@ from __future__ import annotations
 
 import contextlib
 import json
+import re
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any, TypedDict, cast
+from urllib.parse import unquote, urlsplit
 
+from .. import tls
 from ..layout import HERE
+from ..redis.client import NotReady, Refused, Session
 from ..services.environment_file import variables_in
 from .shapes import Note
 from .side_by_side import VersionedDirectory, target
 
 # In the application's home: the module and the report of code that is no release, from the role celery_app.
 EXISTING = "existing.json"
+DATABASE = re.compile(r"(?:rediss?|sentinel)://[^/]*/(\d+)")
 
 
 class InstalledApplication(TypedDict, total=False):
@@ -28,12 +33,47 @@ class InstalledApplication(TypedDict, total=False):
     queues: dict[str, dict[str, Any]]
     names: list[str]
     queue_type: str
+    db: int
+    with_keys: list[int]
 
 
-def applications(configuration: Path = Path(HERE.configuration)) -> dict[str, InstalledApplication]:
-    """How each application of this host was set up, by its name; the name is "" if the stack has only one."""
+def applications(
+    configuration: Path = Path(HERE.configuration), *, asks_redis: bool = False
+) -> dict[str, InstalledApplication]:
+    """How each application of this host was set up, by its name; the name is "" if the stack has only one.
+
+    With `asks_redis` the first one also has the databases `with_keys`.
+    """
     paths = [*configuration.glob("celery.env"), *sorted(configuration.glob("celery-*.env"))]
-    return {path.stem.partition("-")[2]: application(variables_in(str(path))) for path in paths}
+    found: dict[str, InstalledApplication] = {}
+    for path in paths:
+        variables = variables_in(str(path))
+        found[path.stem.partition("-")[2]] = app = application(variables)
+        url = variables.get("RABBITRY_RESULT_BACKEND") or variables.get("CELERY_RESULT_BACKEND", "")
+        if number := DATABASE.match(url):
+            app["db"] = int(number[1])
+            if asks_redis and len(found) == 1:
+                app["with_keys"] = _with_keys(
+                    url, has_ca=any(configuration.glob("certificates/celery*-ca.crt"))
+                )
+    return found
+
+
+def _with_keys(url: str, *, has_ca: bool) -> list[int]:
+    """The databases with keys of the Redis at an application's `url`; [] if it does not tell."""
+    for node in map(urlsplit, url.split(";")):
+        with contextlib.suppress(NotReady, Refused, OSError, ValueError):
+            is_sentinel = node.scheme == "sentinel"
+            context = tls.context() if node.scheme == "rediss" or (is_sentinel and has_ca) else None
+            host, port = node.hostname or "", node.port or 0
+            login = unquote(node.password or ""), context, unquote(node.username or "")
+            if is_sentinel:
+                with Session(host, port, *login) as sentinel:
+                    master = cast("list[list[str]]", sentinel.call("SENTINEL", "MASTERS"))[0]
+                host, port = master[master.index("ip") + 1], int(master[master.index("port") + 1])
+            with Session(host, port, *login) as session:
+                return [int(name[2:]) for name in session.info("keyspace")]
+    return []
 
 
 def is_cluster_url(url: str) -> bool:

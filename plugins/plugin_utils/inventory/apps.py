@@ -17,6 +17,7 @@ from ..stack.apps import app_service, apps, servers_only, variable_of
 from ..stack.celery_workers import misfits, parse_autoscale
 from ..stack.managed_addresses import managed_server
 from .environment import check_environment
+from .numbers import NONE_LEFT
 
 T = TypeVar("T")
 
@@ -79,7 +80,7 @@ def applications(stack: StackVariables) -> list[App]:
     if stack["stack_apps"] and not entries:
         return []
     single_app = only_app_settings(stack)
-    single_app["db"] = managed_server(str(stack["stack_backend_url"] or ""))["db"]
+    single_app["db"] = stack.get("only_db", managed_server(str(stack["stack_backend_url"] or ""))["db"])
     single_app["broker_database"] = stack["stack_broker_database"]
     found = apps(entries, single_app, facts=application_facts.read(str(stack["stack_state_dir"] or "")))
     return [servers_only(app) if app["label"] in stack.get("servers_only", ()) else app for app in found]
@@ -91,6 +92,12 @@ def check_apps(all_apps: Sequence[App], elsewhere: Mapping[str, Sequence[Worker]
     """
     for app in all_apps:
         yield from _check(app, elsewhere.get(app["label"], ()))
+        if app["db"] == NONE_LEFT:
+            message = (
+                f"Redis has no database left for `{app['label']}`: each has keys, or has been given away"
+            )
+            hint = "give its entry in `stack_apps` the `db` of a removed application, whose data it then gets"
+            yield Fault(message, hint)
     labels = [app["label"] for app in all_apps]
     for name in duplicates(labels):
         yield Fault(
@@ -99,7 +106,7 @@ def check_apps(all_apps: Sequence[App], elsewhere: Mapping[str, Sequence[Worker]
             f"`{name}`",
         )
     for key, what in UNIQUE.items():
-        for value in duplicates(app[key] for app in all_apps if app[key] is not None):
+        for value in duplicates(app[key] for app in all_apps if app[key] not in (None, NONE_LEFT)):
             both = [app for app in all_apps if app[key] == value]
             names = " and ".join(f"`{app['label']}`" for app in both)
             hint = f"give `{variable_of(both[-1], key)}` another value"

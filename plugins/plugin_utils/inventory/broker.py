@@ -40,6 +40,13 @@ def check_broker(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
                     f"`{label}` names the virtual host `{vhost}`, which is not declared",
                     f"add `{{name: {vhost}}}` to the list `stack_vhosts` in {MODEL}",
                 )
+    if removed := stack.get("lacks_first"):
+        for label in dict.fromkeys(label for label, one in _with_vhost(stack) if "vhost" not in one):
+            yield Fault(
+                f"`{label}` names no virtual host, and would pass from the removed application `{removed}` "
+                f"to `{apps[0]['label']}`",
+                f"remove it, or write `vhost: {app_vhosts[0]}` into it in {MODEL}",
+            )
     yield from _check_objects(stack, apps, app_vhosts[0])
 
 

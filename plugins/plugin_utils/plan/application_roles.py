@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from ...module_utils.redis.databases import LAST_DATABASE, own_database
+from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
 from ..inventory.environment import environment_texts
 from ..inventory.programs import app_programs, program_variables
 from ..schema.app_types import App
@@ -178,7 +178,8 @@ def _broker_url(servers: Servers, app: App) -> str:
 
 def own_redis_urls(servers: Servers, apps: Sequence[App]) -> dict[str, str]:
     """{label: the URL for the application's own keys}. Any database of a managed Redis may be somebody's."""
-    taken = [app["db"] for app in apps] + [app["broker_db"] for app in apps if not servers.uses_rabbitmq]
+    given = [*(app["db"] for app in apps), *servers.inputs.stored.databases]
+    taken = [db for results in given for db in given_databases(results, not servers.uses_rabbitmq)]
     taken += range(LAST_DATABASE + 1) if "backends" in servers.managed else ()
     return {app["label"]: _database_url(servers, app, own_database(app["db"], taken)) for app in apps}
 

@@ -28,7 +28,7 @@ from .. import dry_state, passwords
 from ..certificates import wiring as certificates
 from ..collection import COLLECTION
 from ..fault import Fault
-from ..inventory import variable_files, variables
+from ..inventory import numbers, variable_files, variables
 from ..inventory.resolve import WAITS, Resolver, Vars
 from ..inventory.unasked import clear_unasked
 from ..schema import written
@@ -69,6 +69,8 @@ class Planned:
     refused: list[Any]
     faults: list[Fault]
     plan: Vars | None
+    records: Mapping[str, numbers.Record]
+    """The applications' numbers, which count as given once preflight has saved them."""
     failures: list[Fault]
     """Why valid variables make no plan together. Preflight has a better message for most causes."""
 
@@ -120,8 +122,10 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
             made, failures = gatherer.plan(values, entries)
     checked, refused = variables.read_model(values)
     stack = variables.as_stack(clear_unasked(checked, given))
+    numbered, damaged = _numbered(stack)
+    stack["only_db"], stack["lacks_first"] = numbered.only_db, numbered.lacks_first
     if entries or stack["stack_apps"]:
-        stack["stack_apps"] = _with_url_login([*(stack["stack_apps"] or ()), *entries], stack)
+        stack["stack_apps"] = _with_url_login([*numbered.entries, *entries], stack)
     if made and made["servers_only"]:
         stack["servers_only"] = made["servers_only"]
     if not made or failures:
@@ -133,12 +137,21 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
         stack=stack,
         refused=[values[name] for name in refused],
         faults=variables.model_faults(refused, unresolved)
-        + unreadable
+        + (unreadable or damaged)
         + of_projects
         + projects.settings_faults(given),
         failures=failures,
         plan=made,
+        records=numbered.records,
     )
+
+
+def _numbered(stack: StackVariables) -> tuple[numbers.Numbers, list[Fault]]:
+    """Return the numbers of the inventory's applications, and a fault if a record cannot be read."""
+    try:
+        return numbers.of_state(stack, Path(str(stack["stack_state_dir"]))), []
+    except (ValueError, HintedError) as error:
+        return numbers.give(stack, {}), [Fault(str(error), "./inv secrets --fetch")]
 
 
 def _with_url_login(entries: Sequence[AppEntry], stack: StackVariables) -> list[AppEntry]:
@@ -222,12 +235,13 @@ class _Gatherer:
         usable = stand_ins | {
             name: value for name, value in clear_unasked(stack, self.given).items() if name not in refused
         }
-        usable["stack_apps"] = _with_url_login([*usable["stack_apps"], *entries], variables.as_stack(usable))
+        numbered, _ = _numbered(variables.as_stack(usable))
+        usable["stack_apps"] = _with_url_login([*numbered.entries, *entries], variables.as_stack(usable))
         failures: list[Fault] = []
         kept = (self.given.get("ansible_facts") or {}).get("rabbitry", {}).get("kept", ())
         for decisions in (usable, usable | ONE_QUEUE):
             try:
-                made = plan(self.inputs(Decisions.of(decisions)), current_of(self.given), kept)
+                made = plan(self.inputs(Decisions.of(decisions), numbered), current_of(self.given), kept)
                 return as_variable(made), failures
             except (AnsibleError, OSError, ValueError, files.Refused) as error:
                 failures = failures or [self.failure(error)]
@@ -238,7 +252,7 @@ class _Gatherer:
         message = f"the variables of host {host} do not describe a valid stack: {str(error).splitlines()[0]}"
         return Fault(message, f"ansible-inventory -i {inventory} --host {host}")
 
-    def inputs(self, decisions: Decisions) -> Inputs:
+    def inputs(self, decisions: Decisions, numbered: numbers.Numbers) -> Inputs:
         names = [field.name for field in fields(Overrides)]
         own = [name for name in names if name in self.given and PLAN not in str(self.given[name])]
         inputs = Inputs(
@@ -246,7 +260,7 @@ class _Gatherer:
             inventory=self.inventory(),
             host=self.host(),
             controller=self.controller(decisions),
-            stored=self.read_stored(decisions),
+            stored=self.read_stored(decisions, numbered),
             overrides=Overrides(**self.resolver.values(own, self.given)[0]),
             deploys=bool(self.given.get("rabbitry_app")),
             servers_only=self.given.get("rabbitry_servers_only"),
@@ -303,7 +317,7 @@ class _Gatherer:
             ca_file=os.environ.get("SSL_CERT_FILE", ""),
         )
 
-    def read_stored(self, decisions: Decisions) -> Stored:
+    def read_stored(self, decisions: Decisions, numbered: numbers.Numbers) -> Stored:
         secrets = str(self.folder / passwords.SECRETS)
         in_use = files.read(self.folder / passwords.IN_USE)
         # `dev` needs the commands and variables that the application's services would have.
@@ -317,6 +331,8 @@ class _Gatherer:
             if is_for_client
             else application_facts.with_servers_only(decisions.stack_state_dir),
             application_facts=application_facts.read(decisions.stack_state_dir),
+            only_db=numbered.only_db,
+            databases=[record.db for record in numbered.records.values()],
             open_roles=open_roles(Path(decisions.stack_state_dir).glob("compose/files/*"), LINUX),
         )
 

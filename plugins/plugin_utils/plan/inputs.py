@@ -111,6 +111,10 @@ class Stored:
     servers_only: Sequence[str] = ()
     """The labels of the applications for which the last run has set up only the servers."""
     application_facts: Mapping[str, AppFacts] = field(default_factory=dict)
+    only_db: int | None = None
+    """The Redis database of the single application; None for the first one."""
+    databases: Sequence[int] = ()
+    """The Redis databases for the results of all applications that the inventory has ever had."""
     open_roles: Sequence[str] = ()
     """The roles whose containers were set up with open ports."""
     certificate: Mapping[str, str] = field(default_factory=dict)

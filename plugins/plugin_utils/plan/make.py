@@ -79,7 +79,8 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
     """
     servers, decisions, stored = Servers(inputs), inputs.decisions, inputs.stored
     home = decisions.stack_home or inputs.host.layout["home"]
-    only: AppSettings = {**decisions.only_app, "db": servers.managed_backend["db"]}
+    db = servers.managed_backend["db"] if stored.only_db is None else stored.only_db
+    only: AppSettings = {**decisions.only_app, "db": db}
     only["broker_database"] = decisions.stack_broker_database
     made = stored.app_passwords, home, stored.secret_keys
     apps = applications.apps(

@@ -269,6 +269,10 @@ class StackVariables(TypedDict):
     stack_apps: list[AppEntry] | None
     # The labels of the applications that have only the servers.
     servers_only: NotRequired[list[str]]
+    # The Redis database of the single application.
+    only_db: NotRequired[int]
+    # The first application, if it was removed.
+    lacks_first: NotRequired[str]
 
 
 @dataclass(frozen=True, kw_only=True, repr=False)

@@ -47,6 +47,10 @@ class AppFacts(TypedDict, total=False):
     """How long its last trial import took."""
     limits_dead_letters: bool
     """True if it was set up with a limit for dead letters."""
+    db: int
+    module: str
+    with_keys: list[int]
+    """What a host has said for numbers.py: its Redis database, its module, and the databases with keys."""
 
 
 class ImportedApp(TypedDict, total=False):

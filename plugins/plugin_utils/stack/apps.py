@@ -26,6 +26,8 @@ from .fitting import Surroundings, fit_app, vhost_type
 ONLY = "app"
 # The keys that callers of the filters may leave out of an application, with the values that stand for them.
 OPTIONAL = {**entry_defaults({}), **dict.fromkeys(("broker_database", "limits_dead_letters"))}
+# Stands for the address of an application's own keys in an entry of `stack_apps`.
+OWN_KEYS = "<stack_app_redis_url>"
 # Django warns of shorter keys.
 SECRET_KEY = "length=50 chars=ascii_letters,digits"
 # The default release command of a Django project.
@@ -90,7 +92,7 @@ def _entry_with_defaults(
     entry: AppEntry, only_app: AppSettings, number: int, password: str, home: str, secret_key: str
 ) -> DeclaredApp:
     """Fill in the defaults of the entry of `stack_apps` at index `number`; `only_app` has the stack-wide
-    values.
+    values. In a stack's plan each entry brings its recorded numbers (numbers.py), so `number` gives none.
     """
     settings = cast(AppEntry, {key: value for key, value in entry.items() if value is not None})
     name = str(settings["name"])
@@ -211,7 +213,7 @@ def app_environment(
 ) -> dict[str, object]:
     """Return an application's environment variables with the placeholders replaced by its own URLs."""
     addresses = {"<stack_app_broker_url>": broker_url, "<stack_app_backend_url>": backend_url}
-    addresses["<stack_app_redis_url>"] = redis_url or backend_url
+    addresses[OWN_KEYS] = redis_url or backend_url
 
     def with_urls(value: object) -> object:
         if isinstance(value, str):

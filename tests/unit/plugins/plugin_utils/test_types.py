@@ -45,7 +45,7 @@ def test_get_reads_only_keys_that_may_be_absent():
     """mypy takes any key in `get`, also a misspelt one."""
     may_be_absent = {
         "app": {"project", "servers_only"},
-        "stack": {"servers_only"},
+        "stack": {"servers_only", "only_db", "lacks_first"},
         "worker": keys(stack_types.Worker),
         "program": keys(stack_types.Program),
         "seen": keys(answer.AppOnHost),

@@ -1,0 +1,217 @@
+"""Gives each application of the inventory its Redis database and its place once, and records them.
+
+The records lie among the generated passwords, so that hosts, other clones and backups get them in the same
+way. A record stays when its application is removed, since its data does. A project's is in `projects/`.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
+from itertools import count
+from pathlib import Path
+
+from ...module_utils import files, projects
+from ...module_utils.layout import SAMPLE_MODULE
+from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
+from .. import dry_state
+from ..locked_folder import locked
+from ..passwords import IN_USE, NUMBERS, SECRETS, lacks_numbers
+from ..schema.stack_types import AppEntry, StackVariables
+from ..stack import application_facts, brokers
+from ..stack.apps import ONLY, OWN_KEYS
+from ..stack.managed_addresses import managed_server
+
+# In place of the database of an application for which none is left.
+NONE_LEFT = -1
+
+
+@dataclass(frozen=True)
+class Record:
+    """The numbers of one application. `place` orders the applications, and is added to the port of Flower.
+
+    `first` is the database that `stack_backend_url` has named: the others move with it. `former` are
+    databases that it has left by another `db`. Of an application that only a host has named, `place` is None.
+    """
+
+    db: int
+    module: str = ""
+    place: int | None = None
+    first: int | None = None
+    former: list[int] = field(default_factory=list)
+    is_renamed: bool = False
+    """Whether the record of another name has these numbers now."""
+
+
+@dataclass(frozen=True)
+class Numbers:
+    """The entries of `stack_apps` by their places, each with `db` and `flower_port`, and the database of a
+    stack's single application. `records` has the removed applications too.
+    """
+
+    entries: list[AppEntry]
+    only_db: int
+    records: dict[str, Record]
+
+    @property
+    def lacks_first(self) -> str:
+        """The application whose virtual host was the default one, if it was removed; else ""."""
+        first = [label for label, record in self.records.items() if record.place == 0]
+        is_gone = self.entries and not any(entry["name"] in first for entry in self.entries)
+        return first[0] if first and is_gone else ""
+
+
+def described(state: Path) -> dict[str, Record]:
+    """What stack.json says of the applications that were set up. It also has those that are only declared."""
+    in_use = files.json_or_empty(state / IN_USE)
+    apps = files.json_or_empty(state / "stack.json").get("apps") or ()
+    return {
+        one["name"]: Record(one["db"], one.get("module", ""))
+        for one in apps
+        if one.get("account", {}).get("secret") in in_use
+    }
+
+
+def read(state: Path) -> dict[str, Record]:
+    """The record of each application of the inventory, or else what the hosts or stack.json have said of it.
+
+    Raises ValueError for a damaged record.
+    """
+    facts = application_facts.read(str(state)).items()
+    on_hosts = {label: Record(one["db"], one.get("module", "")) for label, one in facts if "db" in one}
+    # With `celery_app_result_backend` all applications have one address, which says nothing of their numbers.
+    named = [record.db for label, record in on_hosts.items() if label != ONLY]
+    seen = described(state) | (on_hosts if len(set(named)) == len(named) else {})
+    found = {
+        label: record
+        for label, record in seen.items()
+        if (label, record.module) != (ONLY, SAMPLE_MODULE)
+        and not (state / projects.DIRECTORY / f"{label}.json").exists()
+    }
+    for path in sorted((dry_state.state_for_run(state) / SECRETS / NUMBERS).glob("[!.]*.json")):
+        try:
+            found[path.stem] = Record(**json.loads(path.read_bytes()))
+        except (OSError, ValueError, TypeError) as error:
+            raise ValueError(f"the record `{path}` cannot be used: {error}") from error
+    return {label: record for label, record in found.items() if not record.is_renamed}
+
+
+def knows_applications(state: Path, names: Sequence[str]) -> bool:
+    """Whether no host has to say how these entries of `stack_apps`, or the single application, are set up."""
+    is_recorded = not lacks_numbers(dry_state.state_for_run(state), names)
+    return is_recorded and application_facts.knows_defaults(str(state), names or [ONLY])
+
+
+def save(state: Path, records: Mapping[str, Record]) -> None:
+    """Write the records that have changed. Raises OSError."""
+    for label, record in records.items():
+        with locked(dry_state.state_for_run(state) / SECRETS / NUMBERS) as folder:
+            path, content = folder / f"{label}.json", f"{json.dumps(asdict(record))}\n".encode()
+            if files.read(path) != content:
+                files.write(path, content, 0o600)
+
+
+def of_state(stack: StackVariables, state: Path) -> Numbers:
+    """Number the applications of a stack by what its `state` has. Raises ValueError for a damaged record."""
+    facts = application_facts.read(str(state))
+    with_keys = {db for one in facts.values() for db in one.get("with_keys", ())}
+    if (sample := facts.get(ONLY, {})).get("module") == SAMPLE_MODULE:
+        with_keys -= set(given_databases(sample.get("db", 0), True))
+    return give(stack, read(state), [project.db for project in projects.recorded(state)], with_keys)
+
+
+def give(
+    stack: StackVariables,
+    known: Mapping[str, Record],
+    of_projects: Collection[int] = (),
+    with_keys: Collection[int] = (),
+) -> Numbers:
+    """Return the numbers of a stack's applications: each keeps the `known` ones, unless it sets `db` itself.
+    A new one gets a database that no application or project has ever had, and that is not among `with_keys`.
+    """
+    first, declared = managed_server(str(stack["stack_backend_url"] or ""))["db"], stack["stack_apps"] or []
+    # Preflight reports an invalid entry, or an invalid value in one, which is None.
+    if not all(entry and entry.get("name") and entry.get("db", 0) is not None for entry in declared):
+        return Numbers(declared, first, {})
+    if not declared and (not known.keys() - {ONLY} or (of_projects and not stack["stack_app_source"])):
+        return Numbers([], first, {})
+    entries = declared or [{"name": ONLY, "module": stack["stack_app_module"] or ""}]
+    records = {label: _moved(record, first) for label, record in known.items()}
+    renamed = {}
+    for entry in entries:
+        if entry["name"] not in records and (label := _former_label(entry, entries, records)):
+            records[entry["name"]] = records.pop(label)
+            renamed[label] = replace(records[entry["name"]], is_renamed=True)
+        elif not declared and stack["stack_backend_url"] and ONLY not in records:
+            records[ONLY] = Record(first)
+        record = records.get(entry["name"])
+        if (db := entry.get("db")) is not None and (not record or record.db != db):
+            former = sorted({*record.former, record.db} - {db}) if record else []
+            records[entry["name"]] = replace(record or Record(db), db=db, former=former)
+
+    is_split = brokers.kind_of(stack) != brokers.RABBITMQ and stack["stack_broker_database"] != "shared"
+    without_own = {entry["name"] for entry in declared if OWN_KEYS not in str(entry)}
+    with_own = [*of_projects, *(record.db for label, record in records.items() if label not in without_own)]
+    taken = {*with_keys, *(() if stack["stack_backend_url"] else map(own_database, with_own))}
+    last = LAST_DATABASE // 2 if is_split else max(LAST_DATABASE, first + len(entries) - 1)
+    for position, entry in enumerate(entries):
+        if entry["name"] not in records:
+            had = [*of_projects, *(db for record in records.values() for db in (record.db, *record.former))]
+            taken |= {db for results in had for db in given_databases(results, is_split)}
+            free = [db for db in range(first, last + 1) if taken.isdisjoint(given_databases(db, is_split))]
+            # On a stack of which nothing is known, these are the numbers that earlier releases gave.
+            db = first + position if first + position in free else min(free, default=NONE_LEFT)
+            records[entry["name"]] = Record(db)
+    records |= {entry["name"]: replace(records[entry["name"]], module=_module(entry)) for entry in entries}
+    records = dict(_placed(records, entries, first))
+
+    def filled(entry: AppEntry) -> AppEntry:
+        record, port = records[entry["name"]], stack["stack_flower_port"]
+        found: AppEntry = {**entry, "db": record.db}
+        if port is not None:
+            found.setdefault("flower_port", port + (record.place or 0))
+        return found
+
+    ordered = sorted(declared, key=lambda entry: records[entry["name"]].place or 0)
+    only_db = first if declared else records[ONLY].db
+    if not declared and not stack["stack_app_source"] and ONLY not in known:
+        del records[ONLY]  # the sample leaves nothing that is worth a database
+    return Numbers([*map(filled, ordered)], only_db, renamed | records)
+
+
+def _moved(record: Record, first: int) -> Record:
+    by = 0 if record.first is None else first - record.first
+    return replace(record, db=record.db + by, former=[db + by for db in record.former])
+
+
+def _module(entry: AppEntry) -> str:
+    return entry.get("module") or entry["name"].replace("-", "_")
+
+
+def _former_label(entry: AppEntry, entries: Sequence[AppEntry], records: Mapping[str, Record]) -> str:
+    """The label under which an application was recorded, or "". A renamed entry is known by its `db`. A
+    stack's single application has no name, so it is known by its module when it becomes an entry, and back.
+    """
+    for label in sorted(records.keys() - {one["name"] for one in entries}):
+        is_same_module = ONLY in (label, entry["name"]) and records[label].module == _module(entry)
+        if is_same_module or records[label].db == entry.get("db"):
+            return label
+    return ""
+
+
+def _placed(
+    records: Mapping[str, Record], entries: Sequence[AppEntry], first: int
+) -> Iterator[tuple[str, Record]]:
+    """Yield each record with a place: its own, the one that its database shows, or a free one."""
+    taken = {record.place for record in records.values()}
+    # A `db` of the user's says nothing about the port that the application has had.
+    wished = {label: record.db - first for label, record in records.items()}
+    wished |= {entry["name"]: position for position, entry in enumerate(entries) if "db" in entry}
+    by_user = {entry["name"] for entry in entries if "db" in entry}
+    for label, record in sorted(records.items(), key=lambda pair: pair[0] in by_user):
+        place = wished[label] if record.place is None else record.place
+        if record.place is None and (place in taken or place < 0):
+            place = next(number for number in count() if number not in taken)
+        taken.add(place)
+        yield label, replace(record, place=place, first=first)
