@@ -47,7 +47,6 @@ from ..plugin_utils.preflight.host import judge, judge_disks, judge_records
 from ..plugin_utils.preflight.managed import managed_logins
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles, with_places
 from ..plugin_utils.run_record import DeployRecord, HostRecord
-from ..plugin_utils.schema.app_types import App
 from ..plugin_utils.schema.option import Option
 from ..plugin_utils.schema.stack_types import StackVariables
 from ..plugin_utils.source.application import Application, sources
@@ -80,7 +79,6 @@ class Inventory:
     target: questions.TargetHost
     selected: bool
     kept: list[str]
-    planned_apps: list[App]
     planned: gather.Planned
     faults: list[Fault]
 
@@ -119,7 +117,8 @@ class ActionModule(ModuleRunner):
         # The plan's value is a template, which needs the host's facts.
         user = "celery" if "{{" in (named := str(given.get("celery_app_user", "celery"))) else named
         own, _ = inventory.resolver.values([*{"rabbitmq_data_dir"} & given.keys()], given)
-        asked = questions.probe_arguments(stack, target, user, fetched, inventory.planned_apps, **own)
+        apps = inventory.planned.plan["apps"] if inventory.planned.plan else []
+        asked = questions.probe_arguments(stack, target, user, fetched, apps, **own)
         absent = inventory.hosts if arguments["alone"] else given.get("rabbitry_without", ())
         asked["peers"] = [peer for peer in asked["peers"] if peer["name"] not in absent]
         with read.paused():
@@ -240,7 +239,6 @@ class ActionModule(ModuleRunner):
             target=target,
             selected=target.host in selected,
             kept=planned.plan["kept"] if planned.plan else [],
-            planned_apps=planned.plan["apps"] if planned.plan else [],
             planned=planned,
             faults=faults,
         )

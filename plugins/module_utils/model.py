@@ -271,6 +271,8 @@ class Stack:
     alerts: AlertLimits = AlertLimits()  # noqa: RUF009 (it is frozen)
     default_logins: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether RabbitMQ has `guest` on `/`, and Redis needs no password."""
+    own_flushing: bool = field(default=False, metadata=ONLY_IF_SET)
+    """Whether the user's `redis_settings` decide when Redis flushes."""
     found: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether `dev` found the managed servers; without a Redis its port is 0."""
 

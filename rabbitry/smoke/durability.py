@@ -19,8 +19,7 @@ def check(clients: Clients, stack: Stack, connections: Sequence[Connection]) -> 
     if stack.broker.service in stack.managed:
         return f"{stack.broker.service} is managed"
     if not stack.has_amqp:
-        _check_redis(clients)
-        return ""
+        return _check_redis(clients, stack)
     queues = clients.management(f"queues/{stack.app.path}?disable_stats=true")
     own = {*stack.app.queues, *stack.app.further_queues}
     # A quorum queue flushes by itself.
@@ -38,9 +37,12 @@ def check(clients: Clients, stack: Stack, connections: Sequence[Connection]) -> 
     return ""
 
 
-def _check_redis(clients: Clients) -> None:
+def _check_redis(clients: Clients, stack: Stack) -> str:
     settings = clients.redis().config_get("append*")
     for name, wanted in (("appendonly", "yes"), ("appendfsync", "always")):
         if settings[name] != wanted:
-            hint = "./inv up   # unless your own settings of Redis ask for this value"
-            raise Broken(f"{BACKEND} runs with `{name} {settings[name]}`, {LOSS}", service=BACKEND, hint=hint)
+            cause = f"`{name} {settings[name]}`, {LOSS}"
+            if stack.own_flushing:
+                return f"`redis_settings` chooses {cause}"
+            raise Broken(f"{BACKEND} runs with {cause}", service=BACKEND, hint="./inv up")
+    return ""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from ..inventory.programs import app_programs
 from ..schema.app_types import App
@@ -17,7 +17,7 @@ def stack(servers: Servers, accounts: Accounts) -> DescribedStack:
     """Return the data for stack.json that is the same on all hosts: `decisions` of the filter
     `stack_description`.
     """
-    decisions = servers.decisions
+    decisions, own = servers.decisions, servers.inputs.overrides.redis_settings
     endpoints = {"amqp": servers.amqp, "management": servers.management, "redis": servers.redis}
     return {
         "env": decisions.stack_env,
@@ -54,6 +54,7 @@ def stack(servers: Servers, accounts: Accounts) -> DescribedStack:
         "alerts": decisions.stack_alerts,
         "dead_letter_limit": decisions.stack_dead_letter_limit,
         "default_logins": decisions.stack_default_logins,
+        "own_flushing": isinstance(own, Mapping) and not {"appendonly", "appendfsync"}.isdisjoint(own),
         "users": accounts.users,
     }
 

@@ -133,6 +133,7 @@ class Overrides:
     celery_app_result_backend: str | None = None
     flower_task_events: bool | None = None
     redis_master_name: str | None = None
+    redis_settings: object = None
 
 
 @dataclass(frozen=True, kw_only=True)

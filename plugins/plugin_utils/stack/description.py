@@ -61,6 +61,7 @@ class DescribedStack(TypedDict):
     alerts: Mapping[str, int]
     dead_letter_limit: int
     default_logins: bool
+    own_flushing: bool
     users: dict[str, str]
 
 
@@ -163,6 +164,7 @@ def stack_description(
         watch_port=decisions["watch_port"],
         metrics=decisions["metrics"],
         default_logins=decisions["default_logins"],
+        own_flushing=decisions.get("own_flushing", False),
     )
     # Only the thresholds that the inventory sets are written.
     return {**as_data(stack), "alerts": dict(decisions["alerts"])}

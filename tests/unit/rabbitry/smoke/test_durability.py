@@ -1,5 +1,6 @@
 """The check that waiting tasks survive a power cut passes only if it has seen why they do."""
 
+from dataclasses import replace
 from types import SimpleNamespace
 from unittest.mock import Mock
 
@@ -32,4 +33,5 @@ def test_redis_must_flush_each_write():
     clients = Mock()
     clients.redis().config_get.return_value = {"appendonly": "yes", "appendfsync": "everysec"}
     with pytest.raises(Broken, match="runs with `appendfsync everysec`"):
-        durability._check_redis(clients)
+        durability._check_redis(clients, stack())
+    assert "`redis_settings` chooses" in durability._check_redis(clients, replace(stack(), own_flushing=True))
