@@ -256,9 +256,10 @@ class Progress:
 
     def hear(self, event: Event) -> None:
         if isinstance(event, Waiting):
-            if event not in self._waits:
-                self._waits.add(event)
-                note(f"  {event.host}: {terminal_text.one_line(event.text)}")
+            for one in (replace(event, text=text) for text in event.text.splitlines()):
+                if one not in self._waits:
+                    self._waits.add(one)
+                    note(f"  {one.host}: {terminal_text.one_line(one.text)}")
             return
         unprinted.hear(event)
         if isinstance(event, Play):

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from . import files, ledger, seal
+from .layout import HERE
 
 SCHEMA = 1
 # Its directory is made before any role writes there.
@@ -25,7 +26,7 @@ RENEWAL, LEASE = 25.0, 90.0
 # The lease of a playbook that was started without a command: only its records in a ledger renew its note.
 PATIENCE = 1800.0
 # Says what a task is waiting for. The task writes it again and again, so an older one no longer holds.
-WAITING, WAITING_SECONDS = Path("/run/rabbitry-waiting"), 10
+WAITING, WAITING_SECONDS = Path(f"{HERE.run}-waiting"), 10
 
 DEPLOY = "deploy"
 KEYS = ("at_work", "unfinished", "deploying")

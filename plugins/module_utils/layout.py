@@ -19,6 +19,8 @@ KEG = re.compile(r"/Cellar/([^/]+)/[^/]+/(?:Frameworks/Python\.framework/Version
 SERVERS = {"rabbitmq": "rabbitmq", "redis": "redis", "valkey": "redis"}
 # The module of the application that runs until the user names one.
 SAMPLE_MODULE = "sample"
+# The end of the name of a service that stands in for another during a deployment, and shares its log file.
+TEMPORARY = ".temporary"
 
 
 # Not kw_only: the probe also runs on Pythons older than 3.10, to say so.

@@ -115,7 +115,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         if services and not names and not check:
             compose.forget_images()
     lines = "".join(f"{params['state']} {name}\n" for name in services)
-    return {"changed": bool(services), "services": services, "diff": {"before": "", "after": lines}}
+    diff = {"before": "", "after": lines}
+    return {"changed": bool(services), "services": services, "diff": diff, "notes": compose.notes}
 
 
 def main() -> None:

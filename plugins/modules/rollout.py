@@ -95,9 +95,7 @@ options:
     type: bool
     default: false
   keep_failed:
-    description:
-      - Whether the new workers keep the messages of the tasks that fail, under the name O(run).
-      - They do so until the command C(deploy) ends that, or for six hours.
+    description: Has no effect, since workers save failed tasks at all times.
     type: bool
     default: false
   keep:

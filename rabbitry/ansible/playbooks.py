@@ -10,6 +10,9 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import NOTE
+
 from rabbitry.ansible import host_lock, logins, process, run_log, ssh_access, ssh_login
 from rabbitry.ansible.inventory import is_local, without_hosts
 from rabbitry.ansible.inventory_files import check_files, require_secrets
@@ -166,6 +169,9 @@ def _play(
             waiting = host_lock.mark(environment, hosts, state, request.secret, is_here=is_here)
             for host, text in waiting.items():
                 listen(Waiting(host, text))
+        # A stack in containers has no lock.
+        elif text := current_run.awaited(environment.state / "compose" / NOTE):
+            listen(Waiting("containers", text))
 
     opened = run_log.reading if request.check or playbook == GUARD else run_log.new
     with opened(environment, playbook.replace("/", "-")) as (log, lock):

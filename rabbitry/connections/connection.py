@@ -18,10 +18,12 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services import log
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines import Line, Wanted
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.guard import environment_in as environment_in
 
-from rabbitry import unexpected
+from rabbitry import report, unexpected
+from rabbitry.ansible import host_lock
 from rabbitry.connections import supervisors
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
+from rabbitry.events import Waiting
 from rabbitry.installation import PRODUCT, as_typed, for_this_installation
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Endpoint, Host, Stack
@@ -242,6 +244,28 @@ class Connection(ABC):
 
         With `only_wait` that process has been started already. Raises StackError if it does not work.
         """
+        with self._telling():
+            return self._restart_worker(name, only_wait=only_wait)
+
+    def finish_tasks(self, name: str, *, stops: bool) -> list[Fault]:
+        """Wait for a worker's tasks while it takes others; with `stops`, stop it after its tasks."""
+        with self._telling():
+            return [Fault(note["message"], note["hint"]) for note in self._finish_tasks(name, stops=stops)]
+
+    def _telling(self) -> contextlib.AbstractContextManager[None]:
+        """Print what the host waits for, until the block ends."""
+        hear = report.Progress().hear
+        return host_lock.renewing(lambda: hear(Waiting(self.host.name, self._awaited())))
+
+    def _awaited(self) -> str:
+        return str(self.call(Call("current_run", "awaited", {}), 30))
+
+    def _finish_tasks(self, name: str, *, stops: bool) -> list[dict[str, str]]:
+        return list(
+            self.call(Call("releases.calls.restart_worker", "finish_tasks", {"name": name, "stops": stops}))
+        )
+
+    def _restart_worker(self, name: str, *, only_wait: bool) -> list[Fault]:
         call = Call("releases.calls.restart_worker", "restart_worker", {"name": name, "only_wait": only_wait})
         answer = self.call(call)
         notes = [Fault(**note) for note in answer["notes"]]

@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers import handover
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines import Line, Wanted
@@ -56,11 +60,30 @@ class Container(Local):
     def restart(self, name: str) -> None:
         docker.restart(self.environment, name)
 
-    def restart_worker(self, name: str, *, only_wait: bool = False) -> list[Fault]:
+    def _restart_worker(self, name: str, *, only_wait: bool) -> list[Fault]:
+        own, notes = [str(one.name) for one in self._containers([name]).values()], []
         if not only_wait:
+            notes += [note for one in own for note in handover.finish(one, self._note())]
             self.restart(name)
         docker.wait_until_healthy(self.environment, name)
-        return []
+        notes += [note for one in own for note in handover.remove_temporary(one, self._note())]
+        return [Fault(note["message"], note["hint"]) for note in notes]
+
+    def _finish_tasks(self, name: str, *, stops: bool) -> list[dict[str, str]]:
+        found = self._containers([name]).get(name)
+        if not (drain := found and handover.drain_of(found.name, self._note())):
+            return []
+        killed = drain.shut_down() if stops else None
+        if not stops:
+            drain.await_present_tasks()
+        drain.remote.end()
+        return [killed.fault()] if killed else []
+
+    def _note(self) -> Path:
+        return self.environment.state / "compose" / NOTE
+
+    def _awaited(self) -> str:
+        return current_run.awaited(self._note())
 
     def switch(self, names: Sequence[str], state: str) -> None:
         if state != "started":

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, cast
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import service_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import RECENT_DROP
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Process, ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
@@ -83,7 +84,7 @@ def by_service(environment: Environment, engine: DockerClient) -> dict[str, Cont
     """{service: container} for all containers of the stack, running or not."""
     label = f"{PROJECT}={project(environment)}"
     containers = engine.containers.list(all=True, filters={"label": label})
-    return {container.labels[SERVICE]: container for container in containers}
+    return {service_of(container.name or "", container.labels): container for container in containers}
 
 
 def refuse_other_servers(environment: Environment, stack: Stack) -> None:

@@ -177,7 +177,9 @@ class _Steps:
         lost = {absent.host_of(fault) for fault in events.faults(self.results)}
         names = [host.host.name for host in hosts if host.host.name not in lost]
         with suppress(StackError):
-            host_lock.mark(self.environment, names, state, None, is_here=self.stack.is_local)
+            waiting = host_lock.mark(self.environment, names, state, None, is_here=self.stack.is_local)
+            for host, text in waiting.items():
+                self.progress.hear(events.Waiting(host, text))
 
     def _build(self, hosts: Sequence[Connection], offers: Mapping[str, str]) -> dict[str, StepResult]:
         """Build the release on the hosts, and then run its commands. Returns the hosts' results, or {} if

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import dropwhile
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import label_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import report, terminal_text
@@ -44,9 +45,9 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
             is_back &= all(in_use.values())
     except StackError as worse:
         causes, is_back = [*causes, *worse.faults], False
-    kept = trial.kept_messages(
-        environment, stack, back.run, max((int(one.subject) for one in counts), default=0)
-    )
+    labels = {label_of(use.release, use.venv) for use in tried.values()}
+    failed = max((int(one.subject) for one in counts), default=0)
+    kept = trial.kept_messages(environment, stack, labels, failed)
     # A host counts the failed tasks before the others are back, so two numbers would seem to disagree.
     tasks = [*counts[-1:], *kept] if verbose else kept or counts[-1:]
     causes, left = _once(causes), _once([*back.progress.faults, *staying, *tasks])

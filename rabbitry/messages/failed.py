@@ -12,9 +12,8 @@ from functools import partial
 from typing import Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, summary
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, by_task, rows_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import by_task, rows_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.kept import Kept
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.unfinished import Begun
 
 from rabbitry.messages import redis_session
@@ -59,14 +58,14 @@ def is_chosen(task: str, exception: str, wanted: Sequence[str]) -> bool:
 
 
 def chosen_messages(messages: Sequence[Kept], wanted: Sequence[str]) -> list[Kept]:
-    """Return the saved messages of failed tasks that match the filter words `wanted`. A word may also name a
-    deployment; tasks that did not end match only then.
-    """
+    """Return the saved messages that match the words `wanted`; a word may also be an ID or a release."""
     return [
-        message
-        for message in messages
-        if (message.exception != UNFINISHED or message.run in wanted)
-        and is_chosen(message.task, message.exception, [word for word in wanted if word != message.run])
+        one
+        for one in messages
+        if all(
+            is_chosen(one.task, one.exception, [word]) or word == one.id or one.is_labelled(word)
+            for word in wanted
+        )
     ]
 
 
@@ -82,11 +81,8 @@ def groups(redis: record.Reader, app: str, wanted: Sequence[str], now: float) ->
     counts = by_task(rows_of(record.buckets(redis, record.DAY, now, record.KEPT[record.DAY])))
     counts = {task: one.with_discarded_as_failed(also_expired=True) for task, one in counts.items()}
     latest = {(one.task, one.exception): one for one in reversed(record.failures(redis))}
-    chosen = chosen_messages(kept.list_messages(redis), wanted)
+    chosen = chosen_messages(kept.saved(redis, now), wanted)
     sizes = Counter((message.task, message.exception) for message in chosen)
-    unfinished = {task: number for (task, exception), number in sizes.items() if exception == UNFINISHED}
-    for task, number in unfinished.items():
-        counts[task] = counts.get(task, Counts()) + Counts(exceptions={UNFINISHED: number})
     return [
         Group(
             app=app,
@@ -174,6 +170,7 @@ def sender(clients: Clients, redis: record.Reader) -> Iterator[Callable[[Kept], 
                 except BaseException:
                     kept.put_back(redis, one, *taken)
                     raise
+                kept.forget_loss(redis, one)
         return bool(taken)
 
     has_amqp = clients.stack.has_amqp
@@ -188,16 +185,14 @@ def sender(clients: Clients, redis: record.Reader) -> Iterator[Callable[[Kept], 
 def kept_senders(
     held: contextlib.ExitStack, applications: Sequence[Clients], ids: set[str]
 ) -> dict[str, Callable[[], bool]]:
-    """Find the failed tasks among `ids` whose arguments the workers have kept; returns, by task ID, a
+    """Find the failed or lost tasks among `ids` whose arguments the workers have kept; returns, by task ID, a
     function that sends the task again.
     """
     senders: dict[str, Callable[[], bool]] = {}
     for clients in applications:
         if ids and clients.stack.app.task_outcomes:
             redis = held.enter_context(redis_session.opened(clients))
-            if found := [
-                message for message in chosen_messages(kept.list_messages(redis), ()) if message.id in ids
-            ]:
+            if found := [message for message in kept.saved(redis, time.time()) if message.id in ids]:
                 send = held.enter_context(sender(clients, redis))
                 senders |= {message.id: partial(send, message) for message in found}
     return senders

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import contextlib
 import shlex
-from collections.abc import Iterable, Iterator, Mapping
+import time
+from collections.abc import Collection, Iterable, Mapping
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
 from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
@@ -72,56 +72,34 @@ def once_for_each_task(notes: Iterable[Fault]) -> list[Fault]:
     return list(first.values())
 
 
-def drop_messages(environment: Environment, stack: Stack, run: str) -> list[Fault]:
-    """End the watch on the successful deployment `run`, and delete from Redis the task messages that were
-    saved only in case of a rollback; returns warnings.
+def kept_messages(
+    environment: Environment, stack: Stack, labels: Collection[str], failed: int
+) -> list[Fault]:
+    """Say how to resend the tasks that failed or did not end under a refused release, by one fault for each
+    of its `labels` that has any. The hosts have counted at least so many tasks that `failed`.
     """
-    if not stack.app.task_outcomes:
+    if not (stack.app.task_outcomes and labels):
         return []
     try:
-        with _redis(environment, stack) as redis:
-            stays = stack.app.keep_failed_arguments
-            messages = kept.end_trial(redis, run)
-            kept.drop(
-                redis, [message for message in messages if not stays or message.exception == UNFINISHED]
-            )
+        with (
+            open_clients(environment, stack, with_serializers=False) as (clients,),
+            redis_session.opened(clients) as redis,
+        ):
+            saved = kept.saved(redis, time.time())
     except StackError as error:
-        return [
-            Fault(f"tasks that fail in the next hours are saved with their arguments: {error}", error.hint)
-        ]
-    return []
-
-
-def kept_messages(environment: Environment, stack: Stack, run: str, failed: int) -> list[Fault]:
-    """End the watch on the deployment `run`, which was rolled back after at least so many tasks had `failed`.
-
-    Returns a list with one fault that says how to resend the tasks that failed or did not end under it; [] if
-    none are kept.
-    """
-    if not stack.app.task_outcomes:
-        return []
-    command = f"./inv tasks --failed {run} --again{app_option(environment, stack)}"
-    try:
-        with _redis(environment, stack) as redis:
-            messages = kept.end_trial(redis, run)
-    except StackError as error:
-        return [Fault(f"it is unknown whether tasks have failed under the new release: {error}", command)]
-    if not messages:
-        return []
-    unfinished = sum(message.exception == UNFINISHED for message in messages)
-    missing = max(0, failed - (len(messages) - unfinished))
-    counts = (len(messages) - unfinished + missing, "had an error"), (unfinished, "did not finish")
-    what = " and ".join(f"{counted(number, 'run')} {how}" for number, how in counts if number)
-    saved = "its task is" if len(messages) + missing == 1 else "their tasks are"
-    message = f"until the rollback was complete, {what}; {saved} saved"
-    message += f", except for {missing:,}" if missing else ""
-    return [Fault(message, f"{command}   # sends the saved tasks again")]
-
-
-@contextlib.contextmanager
-def _redis(environment: Environment, stack: Stack) -> Iterator[record.Reader]:
-    with (
-        open_clients(environment, stack, with_serializers=False) as (clients,),
-        redis_session.opened(clients) as redis,
-    ):
-        yield redis
+        message = f"it is unknown whether tasks have failed under the new release: {error}"
+        return [Fault(message, "./inv tasks --failed")]
+    faults = []
+    for label in sorted(labels):
+        if not (messages := [one for one in saved if one.is_labelled(label)]):
+            continue
+        unfinished = sum(one.exception == UNFINISHED for one in messages)
+        missing = max(0, failed - (len(messages) - unfinished)) if len(labels) == 1 else 0
+        counts = (len(messages) - unfinished + missing, "had an error"), (unfinished, "did not finish")
+        what = " and ".join(f"{counted(number, 'run')} {how}" for number, how in counts if number)
+        whose = "its task is" if len(messages) + missing == 1 else "their tasks are"
+        message = f"until the rollback was complete, {what}; {whose} saved"
+        message += f", except for {missing:,}" if missing else ""
+        command = f"./inv tasks --failed {label} --again{app_option(environment, stack)}"
+        faults.append(Fault(message, f"{command}   # sends the saved tasks again"))
+    return faults

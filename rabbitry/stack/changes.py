@@ -34,7 +34,7 @@ EFFECTS = {
     "broker_transport_options.visibility_timeout": "The tasks that a dead worker held run again after {}",
     "task_time_limit": "A task without a time limit of its own is killed after {}",
     "task_soft_time_limit": "A task without a soft time limit of its own gets an exception after {}",
-    "stop timeout": "A stop or `deploy` waits {} for a running task, and then kills it",
+    "stop timeout": "A shutdown or `down` waits {} for a running task, and then kills it",
     "delivery limit": "A task that kills its process fails after {} attempts",
     "task_default_queue": "A task without a route goes to the queue `{}`",
     "x-queue-type": "Tasks wait in {} queues",

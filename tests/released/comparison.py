@@ -42,6 +42,8 @@ PINNED = re.compile(r"_(version|set)$")
 # The role celery_worker ran no task that a plain application sent; a host that has these values keeps them.
 CORRECTED = [
     ("stack_app_results", "redis", "auto"),
+    # A failed task could not be sent again.
+    *((f"{prefix}_keep_failed_arguments", False, True) for prefix in ("stack", "celery_app")),
     ("celery_worker_workers", [{"name": "default", "queues": ["default"]}], [{"name": "default"}]),
     ("celery_worker_longest_task", 300, 0),
     ("celery_worker_time_limit", 300, None),

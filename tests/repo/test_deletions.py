@@ -82,6 +82,7 @@ EXCEPTIONS = {
         in_application/dev_loader.py announced_broker
         ledger.py unseal
         packages/apt_locks.py when_free
+        releases/drain.py _telling
         packages/hold_units.py release
         packages/transaction.py _create_lock _remove
         playbooks/steps/lock.yml
@@ -139,7 +140,6 @@ EXCEPTIONS = {
         rabbitry/stack/unfinished.py forget
     """,
     "it is a key or a queue that Rabbitry has made, by its exact name": """
-        outcomes/kept.py end_trial
         probe/managed_redis.py _try_commands
         rabbitry/backup/redbeat.py merge
         rabbitry/call/application.py _ask_worker
@@ -148,7 +148,7 @@ EXCEPTIONS = {
         rabbitry/smoke/many_tasks.py _drain_batch
         rabbitry/smoke/probe_tasks.py forget
         roles/celery_app/files/lib/rabbitry_call.py _answer_once
-        roles/celery_app/files/lib/rabbitry_record.py _begun _trim settle write
+        roles/celery_app/files/lib/rabbitry_record.py _begun _messages _trim settle write
     """,
     "the user has asked for exactly this": """
         backup/folder.py _prepare_database unpack

@@ -266,14 +266,13 @@ stack_task_records: [flower, log]
 # Whether workers record task outcomes. They count in Redis how tasks end and how long they wait and run. `deploy`, `tasks
 # --failed`, `status` and the alerts know of failed tasks only by this record.
 stack_task_outcomes: true
-# Whether failed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days, for `./inv
-# tasks --failed --again`.
-stack_keep_failed_arguments: false
-# Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is rolled back, one command
-# sends them again.
+# Whether failed and killed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days,
+# for `./inv tasks --failed --again`.
+stack_keep_failed_arguments: true
+# With `false`, the same as `stack_keep_failed_arguments: false`.
 stack_keep_failed_in_deploy: true
-# How many seconds a stopping worker waits for its tasks; if you set a value other than 0, it is also the time limit of tasks that
-# have none. The worker waits longer if the application has a longer time limit.
+# How many seconds a shutdown or `down` waits for running tasks; if you set a value other than 0, it is also the time limit of tasks
+# that have none. The worker waits longer if the application has a longer time limit.
 stack_longest_task: "{{ 300 | rabbitry.stack.unasked }}"
 # Your longest countdown in seconds; rarely needed. An `eta` counts too. RabbitMQ needs the number with `stack_app_defaults: stack`.
 # On Redis it lengthens the visibility timeout, which only workers without Rabbitry's patches need.

@@ -3,16 +3,20 @@
 from __future__ import annotations
 
 import base64
+import re
 import ssl
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ..outcomes.record_format import MESSAGES
 from ..redis.client import NotReady, Refused, Session, command
-from ..redis.keys import HEALTHY, HOSTS, SCHEDULE, WRITTEN
+from ..redis.keys import HEALTHY, HOSTS, PREFIX, SCHEDULE, WRITTEN
 
 # Not saved: the keys of health checks and watchers, and the record and the lock of the active beat.
 TEMPORARY = (HEALTHY, WRITTEN, HOSTS, SCHEDULE, "redbeat::lock")
+# The keys of saved tasks, also those of a project on found servers.
+ARGUMENTS = re.compile(rf"{PREFIX}(\w+:)?outcomes:{MESSAGES}(:times)?")
 BYTES = "surrogateescape"
 BATCH = 1000
 # Bytes of values that are asked for at once: Redis holds answers in its memory until they are read.
@@ -99,9 +103,9 @@ def _size(session: Session, database: int) -> int:
     return int(str(session.call("DBSIZE")))
 
 
-def batches(session: Pipelined, database: int) -> Iterator[list[bytes]]:
+def batches(session: Pipelined, database: int, *, is_encrypted: bool) -> Iterator[list[bytes]]:
     """Dump the keys of a Redis database: yields batches of JSON lines, one line for each key. Raises
-    NotReady, Refused.
+    NotReady, Refused. Only a backup that `is_encrypted` gets the saved tasks, which have arguments.
 
     `ends` is when the key expires, in milliseconds since 1970 by the clock of Redis, or 0.
     """
@@ -109,7 +113,8 @@ def batches(session: Pipelined, database: int) -> Iterator[list[bytes]]:
     cursor = ""
     while cursor != "0":
         ((cursor, found),) = session.many([("SCAN", cursor or "0", "COUNT", str(BATCH))])
-        for names in _groups(session, [name for name in found if name not in TEMPORARY]):
+        allowed = (name for name in found if is_encrypted or not ARGUMENTS.fullmatch(name))
+        for names in _groups(session, [name for name in allowed if name not in TEMPORARY]):
             asked = [(action, name) for name in names for action in ("DUMP", "PTTL")]
             (seconds, microseconds), *answers = session.many([("TIME",), *asked])
             now = int(seconds) * 1000 + int(microseconds) // 1000

@@ -142,7 +142,7 @@ def _write_keys(files: archive.Archive, redis: redis_keys.Redis, tell: Callable[
         nonlocal count
         sizes = redis_keys.databases(session, redis)
         for database in sizes:
-            for lines in redis_keys.batches(session, database):
+            for lines in redis_keys.batches(session, database, is_encrypted=files.encryption is not None):
                 count += len(lines)
                 tell(f"{count:,} of {sum(sizes.values()):,} keys")
                 yield b"".join(lines)

@@ -4,10 +4,22 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
-from .docker_cli import LOG_LINES, PROJECT, SHORT, Container, DockerError, container, inspect_listed, run
+from ..layout import TEMPORARY
+from . import handover
+from .docker_cli import (
+    LOG_LINES,
+    NOTE,
+    PROJECT,
+    SHORT,
+    Container,
+    DockerError,
+    container,
+    inspect_listed,
+    run,
+)
 
 # Services whose names end in this belong to the profile `workers`.
 MORE = "-more"
@@ -28,6 +40,8 @@ class Compose:
     file: str
     env_file: str
     project: str
+    notes: list[dict[str, str]] = field(default_factory=list, compare=False)
+    """The warnings about workers that had to be killed."""
 
     def run(self, *words: str, seconds: float = SHORT) -> str:
         """Run `docker compose WORDS` and return its output. Raises DockerError if it fails."""
@@ -77,7 +91,7 @@ class Compose:
 
         DockerError names the first service that did not become healthy.
         """
-        existing = self.containers()
+        existing, note = self.containers(), Path(self.env_file).with_name(NOTE)
         started_before = {one.id: one.started for one in existing}
         paused = [
             one for one in existing if one.state == "paused" and one.service in (names or (one.service,))
@@ -90,6 +104,8 @@ class Compose:
         # Options replace the profiles of the .env file, so these have to be repeated.
         profiles = ["workers", *self.profiles()] if added else []
         options = [f"--profile={profile}" for profile in profiles]
+        if not names:
+            self._replace_workers(existing, note)
         for tries_left in reversed(range(TRIES)):
             try:
                 self.run(*options, *words, *names, seconds=seconds + 900)
@@ -100,13 +116,30 @@ class Compose:
                 )
                 if not tries_again:
                     raise self._explained(error, names) from error
-        containers = self.containers()
+        for one in () if names else self.containers():
+            if one.service.endswith(TEMPORARY):
+                self.notes.extend(handover.remove_temporary(one.name.removesuffix(TEMPORARY), note))
+        containers = [one for one in self.containers() if not one.service.endswith(TEMPORARY)]
         removed = set(started_before) - {one.id for one in containers}
         changed = {one.service for one in containers if started_before.get(one.id) != one.started}
         changed |= {one.service for one in paused}
         return sorted(changed) + [
             f"container {identifier[:12]}" for identifier in sorted(removed) if not changed
         ]
+
+    def _replace_workers(self, existing: Sequence[Container], note: Path) -> None:
+        """Replace each outdated worker after its tasks, of which compose would kill the long ones."""
+        workers = [
+            one for one in existing if one.service.startswith("stack-worker") and one.state == "running"
+        ]
+        checksums = self.hashes() if workers else {}
+        outdated = {one.service for one in workers if checksums.get(one.service, one.hash) != one.hash}
+        for one in sorted(workers, key=lambda one: one.service.endswith(MORE)):
+            if one.service.removesuffix(MORE) in outdated:
+                self.notes.extend(handover.finish(one.name, note))
+                # The additional ones are replaced together with the other services.
+                if not one.service.endswith(MORE):
+                    self.run("up", "--detach", "--no-deps", one.service, seconds=RESTART_SECONDS)
 
     def _was_restarted(self, before: Sequence[Container]) -> bool:
         """Whether Docker has restarted a container since the list `before` was read."""

@@ -11,12 +11,15 @@ from typing import Any
 
 from .. import programs
 from ..errors import HintedError
+from ..layout import TEMPORARY
 
 LOG_LINES = 20
 # Seconds for commands that do not wait for a service.
 SHORT = 60
 # How often to list objects again when one is removed before it is inspected.
 TRIES = 5
+# The file beside a project's .env that says what a command waits for.
+NOTE = "waiting"
 
 
 class DockerError(HintedError):
@@ -88,6 +91,11 @@ class Container:
     """The last line that its failing health check printed."""
 
 
+def service_of(name: str, labels: Mapping[str, str]) -> str:
+    """The service of the container `name`; a temporary worker has the labels of the original."""
+    return labels.get(SERVICE, "") + (TEMPORARY if name.endswith(TEMPORARY) else "")
+
+
 def container(details: Mapping[str, Any]) -> Container:
     labels, state = details["Config"]["Labels"] or {}, details["State"]
     health = state.get("Health") or {}
@@ -97,7 +105,7 @@ def container(details: Mapping[str, Any]) -> Container:
         if check["ExitCode"] and check["Output"].strip()
     ]
     return Container(
-        service=labels.get(SERVICE, ""),
+        service=service_of(details["Name"], labels),
         name=details["Name"].lstrip("/"),
         id=details["Id"],
         image=details["Config"]["Image"],

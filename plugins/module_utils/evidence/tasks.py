@@ -49,7 +49,7 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
         # These do not expire, and without the record no success would end a failure.
         "entries": record.entries(session) if app.task_outcomes else (),
         "unfinished": unfinished.read(session, now, record.HOUR),
-        "kept": sum(bool(message.run) for message in kept.list_messages(session)),
+        "kept": len(kept.saved(session, now)),
         "totals": totals,
     }
     # As evidence from another host is: lists in place of tuples.

@@ -10,8 +10,8 @@ from ..health.sections import NewPython, OfferedBroker
 from ..packages import versions
 from ..packages.dpkg import Dpkg
 from ..packages.series_pins import FILE
-from ..releases.new_python import mismatch
 from ..version import numbers
+from ..virtualenv.new_python import mismatch
 
 SERVER = versions.WATCHED[0]
 # What apt's choice depends on, below the root.

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from ..durations import age, rough
+from ..layout import TEMPORARY
 from ..model import WATCHER, Stack
 from ..outcomes import record_format
 from ..phrases import counted, some_names
-from ..services.control import TEMPORARY
 from .evidence import Evidence
 from .limits import SHORT, START_TIME
 from .sections import NO_FLOW, NO_QUEUE_CHANGES, FlowRecord, Stranded, WorkerLoad

@@ -73,7 +73,7 @@ class Tally:
     @property
     def is_clean(self) -> bool:
         of_hour = self.hour.bad or self.lost or self.overdue or self.retrying
-        return not (of_hour or self.stranded or self.earlier or self.kept or self.dead_letters)
+        return not (of_hour or self.stranded or self.earlier or self.dead_letters)
 
     def __str__(self) -> str:
         running = f"{self.running:,} running" + (f" ({self.overdue:,} overdue)" if self.overdue else "")
@@ -83,7 +83,7 @@ class Tally:
             f"{some_names(self.retrying, 1)} waiting for a retry": self.retrying,
             _held_by_killed_workers(self.stranded): self.stranded,
             running: self.running,
-            f"{self.kept:,} saved during a deployment": self.kept,
+            f"{self.kept:,} saved to send again": self.kept,
             counted(self.dead_letters, "dead letter"): self.dead_letters,
         }
         return ", ".join(text for text, applies in parts.items() if applies)

@@ -21,8 +21,8 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from ..masking import mask_exception_text
-from ..outcomes.record_format import REFUSED
-from ..redis.keys import CALL, CALL_KEPT, CALL_MARK
+from ..outcomes.record_format import HEARTBEAT, REFUSED, RELEASES, WORKERS
+from ..redis.keys import CALL, CALL_KEPT, CALL_MARK, OUTCOMES
 
 INTERNAL = ("celery.", "rabbitry.")
 # Seconds for a worker's answer, and for which this program goes on alone without any.
@@ -78,7 +78,7 @@ class Workers:
 
         return str(host_format(default_nodename(name)))
 
-    def _ask(self, name: str, question: str) -> Any:
+    def ask(self, name: str, question: str) -> Any:
         """A worker's answer to a method of Celery's `inspect`; None without one."""
         if not self.app.conf.worker_enable_remote_control:
             return None
@@ -88,8 +88,8 @@ class Workers:
     def tasks(self, name: str) -> list[dict[str, Any]] | None:
         """The tasks that a worker runs or has reserved; None if it does not answer."""
         # In this order: a task that begins between the questions is in both answers.
-        reserved = self._ask(name, "reserved")
-        active = None if reserved is None else self._ask(name, "active")
+        reserved = self.ask(name, "reserved")
+        active = None if reserved is None else self.ask(name, "active")
         if active is None:
             return None
         return [
@@ -97,16 +97,23 @@ class Workers:
                 "id": task["id"],
                 "name": task["name"],
                 "began": task.get("time_start"),
-                "limit": self._limit(task),
+                "limit": self.limit(task["name"]),
             }
             for task in {one["id"]: one for one in (*reserved, *active)}.values()
         ]
 
-    def _limit(self, request: Mapping[str, Any]) -> float:
+    def limit(self, name: str) -> float:
         """The longest time limit of a task, 0 without one."""
-        task, conf = self.app.tasks.get(request["name"]), self.app.conf
+        task, conf = self.app.tasks.get(name), self.app.conf
         hard = getattr(task, "time_limit", None) or conf.task_time_limit
         return float(hard or getattr(task, "soft_time_limit", None) or conf.task_soft_time_limit or 0)
+
+    def is_recording(self, name: str) -> bool:
+        """Whether a worker has lately written its record, so that it runs no task which is not in there."""
+        client = import_module("rabbitry_call").client(self.app)
+        pairs = client.zrange(OUTCOMES + RELEASES, 0, -1) if client else ()
+        texts = (client.hget(f"{OUTCOMES}{WORKERS}:{_text(pair)}", self.node(name)) for pair in pairs)
+        return any(time.time() - json.loads(text)["time"] < 2 * HEARTBEAT for text in texts if text)
 
     def cancel(self, name: str, gives_back: bool) -> None:
         """Stop a worker from consuming; with `gives_back` it also returns the tasks that it has not begun."""
@@ -114,7 +121,7 @@ class Workers:
         options = {"destination": [self.node(name)], "reply": True, "limit": 1, "timeout": ANSWER}
         if gives_back and self.app.conf.worker_enable_remote_control:
             self.app.control.broadcast("rabbitry_give_back", **options)
-        for queue in self._ask(name, "active_queues") or ():
+        for queue in self.ask(name, "active_queues") or ():
             self.app.control.cancel_consumer(queue["name"], **options)
 
     def stands_in(self, temporary: str, name: str) -> None:
@@ -144,7 +151,7 @@ class Workers:
         """Check once whether a worker answers, consumes `queues` and has the release's tasks; returns the
         fault. The result is {} once it has also started a task, or the test tasks have left the queues.
         """
-        consumed = self._ask(name, "active_queues")
+        consumed = self.ask(name, "active_queues")
         if consumed is None:
             return {"lacks": "does not answer", "mute": True}
         names = {queue["name"] for queue in consumed}
@@ -157,15 +164,15 @@ class Workers:
             other = other and f"it consumes from {other}"
             return {"lacks": f"does not consume from queue {', '.join(missing)}", "but": other}
         declared = set(self.declared())
-        registered = {task.partition(" [")[0] for task in self._ask(name, "registered") or ()}
+        registered = {task.partition(" [")[0] for task in self.ask(name, "registered") or ()}
         registered = {task for task in registered if not task.startswith(INTERNAL)}
         if registered != declared:
             return {"missing": sorted(declared - registered), "strange": sorted(registered - declared)}
         if not self.has_sent_tasks:
             self._send_probes(queues)
-        if sum(((self._ask(name, "stats") or {}).get("total") or {}).values()):
+        if sum(((self.ask(name, "stats") or {}).get("total") or {}).values()):
             return {}
-        messages = self._waiting(queues) + len(self._ask(name, "reserved") or ())
+        messages = self._waiting(queues) + len(self.ask(name, "reserved") or ())
         self.times_empty = 0 if messages else self.times_empty + 1
         if self.times_empty > 1:
             return {}
@@ -214,7 +221,7 @@ class Workers:
 
     def begun(self, name: str) -> list[str] | None:
         """The tasks that a worker has begun or refused since its start; None if it does not answer."""
-        stats = self._ask(name, "stats")
+        stats = self.ask(name, "stats")
         return None if stats is None else [*(stats.get("total") or {}), *stats.get(REFUSED, ())]
 
     def redis(self, *words: str) -> Any:
@@ -276,16 +283,25 @@ class Workers:
         The supervisor starts a worker again, with the release that is in use. It does not a temporary one.
         """
         signal.alarm(ALONE)
-        for name in self.cancelled:
-            while (queues := self._ask(name, "active_queues")) == [] and self.tasks(name) != []:
-                signal.alarm(ALONE)
+        for name in dict.fromkeys(self.cancelled):
+            while not self._ends_if_idle(name):
                 time.sleep(1)
-            if queues == []:
-                self.app.control.shutdown(destination=[self.node(name)])
         for temporary, name in self.temporary.items():
-            while not self._ask(name, "active_queues"):
+            while not self.ask(name, "active_queues"):
                 time.sleep(1)
             self.app.control.shutdown(destination=[self.node(temporary)])
+
+    def _ends_if_idle(self, name: str) -> bool:
+        """Shut a worker down that has neither queues nor tasks; returns whether it needs no further look."""
+        # During a long task the broker may be away for a while.
+        with suppress(Exception):
+            if (queues := self.ask(name, "active_queues")) != []:
+                return bool(queues)
+            signal.alarm(ALONE)
+            if self.tasks(name) == []:
+                self.app.control.shutdown(destination=[self.node(name)])
+                return True
+        return False
 
 
 def _text(value: object) -> str:

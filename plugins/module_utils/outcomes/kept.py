@@ -1,44 +1,61 @@
-"""The messages of failed tasks, which workers keep in Redis: always if asked to, and during a deployment."""
+"""The messages of failed and killed tasks, which rabbitry_kept.py of the role celery_app saves in Redis."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ..redis.keys import OUTCOMES
-from . import record_format
+from . import record_format, unfinished
 from .record import Reader
+from .record_format import UNFINISHED
 
-MESSAGES = OUTCOMES + record_format.MESSAGES
+MESSAGES, LOST = OUTCOMES + record_format.MESSAGES, OUTCOMES + record_format.LOST
 TIMES = f"{MESSAGES}:times"
-TRIAL = OUTCOMES + record_format.TRIAL
-# Seconds after which a trial ends by itself, as when its deployment was killed.
-LONGEST_TRIAL = 6 * record_format.HOUR
 
 
 @dataclass(frozen=True)
 class Kept:
     """A failed task whose message is kept in Redis; `size` is the size of the message's JSON.
 
-    `run` names the deployment if the task failed under a release on trial.
+    `label` begins with the `label_of` its release.
     """
 
     task: str
     exception: str
     id: str
     size: str
-    run: str = ""
+    label: str = ""
 
     @property
     def field(self) -> str:
-        return "\t".join([self.task, self.exception, self.id, *filter(None, [self.run]), self.size])
+        return "\t".join([self.task, self.exception, self.id, *filter(None, [self.label]), self.size])
+
+    def is_labelled(self, word: str) -> bool:
+        """Whether `word` is its label, or the first parts of it."""
+        return f"{self.label}-".startswith(f"{word}-")
 
 
 def list_messages(redis: Reader) -> list[Kept]:
-    """List the failed tasks whose messages are kept in the selected Redis database, oldest first."""
+    """List the messages in the selected Redis database, oldest first, with those of running tasks."""
     fields = redis.call("ZRANGE", TIMES, "0", "-1")
     parts = (str(stored).split("\t") for stored in (fields if isinstance(fields, list) else ()))
     return [Kept(part[0], part[1], part[2], part[-1], *part[3:-1]) for part in parts if len(part) in (4, 5)]
+
+
+def saved(redis: Reader, now: float) -> list[Kept]:
+    """List the messages that can be sent again, oldest first: those of failed and of lost tasks."""
+    messages = list_messages(redis)
+    begun = unfinished.read(redis, now) if messages else unfinished.Unfinished()
+    revoked = {run.id for run in begun.lost if run.is_revoked}
+    lost = {run.id for run in begun.lost} - {run.id for run in begun.running}
+    lost -= {message.id for message in messages if message.exception != UNFINISHED}
+    latest = {message.id: message for message in messages if message.id in lost}
+    return [
+        message
+        for message in messages
+        if message.id not in revoked
+        and (message.exception != UNFINISHED or latest.get(message.id) is message)
+    ]
 
 
 def take(redis: Reader, kept: Kept) -> tuple[str, str] | None:
@@ -56,23 +73,7 @@ def put_back(redis: Reader, kept: Kept, text: str, moment: str) -> None:
     redis.call("ZADD", TIMES, moment, kept.field)
 
 
-def begin_trial(redis: Reader, release: str, venv: str, run: str) -> None:
-    """Tell the workers that start with this release and virtual environment to keep the messages of failed
-    tasks in Redis, marked with `run`, the id of the deployment.
-    """
-    redis.call("SET", TRIAL, f"{release}\t{venv}\t{run}", "EX", str(LONGEST_TRIAL))
-
-
-def end_trial(redis: Reader, run: str) -> list[Kept]:
-    """Tell the workers to stop keeping failed tasks' messages for the deployment `run`; returns those kept
-    for it.
-    """
-    redis.call("DEL", TRIAL)
-    return [message for message in list_messages(redis) if message.run == run]
-
-
-def drop(redis: Reader, messages: Sequence[Kept]) -> None:
-    """Delete these kept messages of failed tasks from Redis."""
-    if fields := [message.field for message in messages]:
-        redis.call("ZREM", TIMES, *fields)
-        redis.call("HDEL", MESSAGES, *fields)
+def forget_loss(redis: Reader, kept: Kept) -> None:
+    """List a task no longer as lost, after it was sent again."""
+    redis.call("ZREM", f"{LOST}:times", f"{kept.task}\t{kept.id}")
+    redis.call("HDEL", LOST, f"{kept.task}\t{kept.id}")

@@ -22,8 +22,10 @@ MICROSECONDS = 1e6
 FAILURES, RETRIES = "failures", "retries"
 # The hashes of the counters that only grow, of the schedule's entries, and of the messages of failed tasks.
 TOTAL, ENTRIES, FAILED_ENTRIES, MESSAGES = "total", "entries", "entries:failed", "messages"
-# The hashes of the runs of each worker, and the key that names the release on trial.
-WORKERS, TRIAL = "workers", "trial"
+# How many messages are kept, and how many bytes of them.
+MOST_MESSAGES, MOST_BYTES_OF_MESSAGES = 10_000, 32 * 2**20
+# The hashes of the runs of each worker.
+WORKERS = "workers"
 # The sorted set of the `RELEASE:VIRTUALENV` that have a hash of workers, by the time of a recent write.
 RELEASES = f"{WORKERS}:times"
 # Of how many of its first runs of a task, and of its latest ones, a worker notes more than the number.
@@ -61,6 +63,11 @@ WARM_UP = "warm-up"
 ENDED_LATER, BEGAN_EARLIER = "ended later", "began earlier"
 # The beginning of the key of a task's result, if the application keeps its results in the same database.
 RESULT = "celery-task-meta-"
+
+
+def label_of(release: str, venv: str) -> str:
+    """What a kept message says of the release and the virtual environment under which its task ran."""
+    return "-".join(digest[:8] for digest in (release, venv) if digest)
 
 
 def is_busy(running: Sized, processes: int) -> bool:

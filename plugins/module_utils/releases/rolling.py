@@ -23,6 +23,7 @@ from ..services.deadlines import for_release
 from ..services.description import Service
 from ..services.readiness import BeforeStart, ServiceFault
 from ..waiting import wait_while
+from .drain import long_tasks
 from .handover import Handover, temporary_of
 from .trial import Trial
 from .worker_check import is_worker
@@ -69,11 +70,13 @@ class Rolling:
         self.started: dict[str, BeforeStart] = {}
         # Workers that take no tasks while they wait for their turn.
         self.withdrawn: list[Service] = []
+        # The workers for which this run has started a temporary one.
+        self.covered: set[str] = set()
         # With one, `restart` raises TasksFail when the tasks of a temporary worker fail.
         self.trial: Trial | None = None
 
     def state(self, service: Service) -> State:
-        return self.supervisor.states([service])[service.name]
+        return self.handover.state(service)
 
     def is_due(self, service: Service) -> bool:
         """Whether the service needs a restart: it is stopped, or its files have changed since its start."""
@@ -143,6 +146,12 @@ class Rolling:
         warning: two workers may need the same port.
         """
         for service in workers:
+            if service.name not in self.covered and self.handover.has_temporary(service):
+                # An interrupted run has left it. If it is busy too, its release serves the queues meanwhile.
+                if long_tasks(self.handover.remote.tasks(temporary_of(service)) or ()):
+                    continue
+                self.handover.remove_temporary(service)
+            self.covered.add(service.name)
             marks = {"": self.supervisor.log_position(temporary_of(service))}
             temporary = self.handover.start_temporary(service)
             if failed := self._prove(temporary, marks):

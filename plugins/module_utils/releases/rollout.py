@@ -13,12 +13,12 @@ from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
 from ..services.readiness import ServiceFault
+from ..virtualenv.new_python import mismatch
 from . import history, manifest, permissions, restore
 from .error import DeploymentError
 from .handover import temporary_of
 from .history import History, Release
 from .import_check import account, import_check
-from .new_python import mismatch
 from .origin import SHORT
 from .rolling import Failed, Rolling, alone_in
 from .side_by_side import VersionedDirectory
@@ -108,6 +108,11 @@ class Rollout:
             if self.by == "rollback":
                 self.rolling.notes += self._undo_changes(pair)
                 self._try(pair)
+                # `deploy` goes back under its own name.
+                if self.run and any(
+                    (use.by, use.run) == ("deploy", self.run) for use in History(self.home).uses
+                ):
+                    self._refuse([one for one in services if is_worker(one) and not self.rolling.is_due(one)])
             with seal.resealed_afterwards(self.ledgers):
                 self._switch_to(pair, History(self.home))
         trial = self.trial if before != pair and part != OTHERS else None
@@ -267,6 +272,7 @@ class Rollout:
             bad.remove(failed.service)
         temporary = [temporary_of(failed.service)] if handover.has_temporary(failed.service) else []
         rolling.withdraw([*temporary, *bad])
+        self._refuse([*temporary, *bad])
         if not failed.mute:
             # Its name is needed for a temporary worker of the previous release.
             handover.remove_temporary(failed.service)
@@ -275,8 +281,22 @@ class Rollout:
         rolling.withdraw(bad)
         if failed.mute:
             rolling.end(failed.service)
+        elif (
+            temporary
+            and failed.service not in bad
+            and not rolling.is_due(failed.service)
+            and handover.remote.consumes(failed.service)
+        ):
+            # Only its temporary worker had the bad release, so its own long tasks need no waiting for.
+            return self._replace(self.services())
         # The failed service goes first, because it may be the only one that consumes its queues.
         return rolling.restart(failed.service, is_covered=not failed.mute) or self._replace(self.services())
+
+    def _refuse(self, workers: Sequence[Service]) -> None:
+        """Allow that the hanging runs of these workers of a refused release are killed."""
+        if workers:
+            handover = self.rolling.handover
+            handover.refused |= dict.fromkeys((one.name for one in workers), handover.remote.hangs_after())
 
     def _seal(self, sealed: Mapping[str, str]) -> None:
         if sealed:

@@ -12,15 +12,15 @@ from typing import TypedDict
 from ..durations import brief
 from ..errors import Fault
 from ..in_application.worker import SmokeEnd
+from ..layout import TEMPORARY
 from ..masking import masked
 from ..model_settings import SmokeTask
-from ..outcomes import kept, proof, record, workers
+from ..outcomes import proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
 from ..outcomes.verdict import OVERDUE, WRITTEN, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import FOREIGN, Runs, Worker
 from ..phrases import some_names
-from ..services.control import TEMPORARY
 from ..services.description import Service
 from ..services.readiness import ServiceFault
 from .history import Release
@@ -68,14 +68,10 @@ class Trial:
     """Judges a new release during a deployment: compares its tasks' outcomes with the old release's, and runs
     the `smoke_tasks`. `compares` is whether workers record outcomes; if these cannot be read, `notes` gets a
     warning.
-
-    With `run`, the name of the deployment, the new workers keep the messages of the tasks that fail.
     """
 
-    def __init__(
-        self, remote: Remote, compares: bool = True, smoke_tasks: Sequence[SmokeTask] = (), run: str = ""
-    ) -> None:
-        self.remote, self.compares, self.smoke_tasks, self.run = remote, compares, smoke_tasks, run
+    def __init__(self, remote: Remote, compares: bool = True, smoke_tasks: Sequence[SmokeTask] = ()) -> None:
+        self.remote, self.compares, self.smoke_tasks = remote, compares, smoke_tasks
         self.notes: list[dict[str, str]] = []
         self.judged: dict[str, Judged] = {}
         """Each task of the release, with its runs on the workers of this host."""
@@ -96,8 +92,6 @@ class Trial:
         with self._reading():
             if not self.compares:
                 return
-            if self.run:
-                kept.begin_trial(self.remote, new.release, new.venv, self.run)
             self.earlier = self._rows()
             others = [row for row in self.earlier if Release(row.release, row.venv) not in (new, *refused)]
             # A rare task may not have run under the old release yet.

@@ -6,13 +6,17 @@ import json
 import select
 import subprocess
 import tempfile
+import time
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, TypedDict
 
+from .. import programs
 from ..in_application import worker
 from ..model_settings import SmokeTask
+from ..outcomes import record, unfinished
+from ..outcomes.overdue import overdue_after
 from ..packing import pack
 from ..phrases import some_names
 from ..services.deadlines import for_release
@@ -102,13 +106,13 @@ class Unanswered(Exception):
 
 class Remote:
     """Queries and controls an application's workers through a helper process (in_application/worker.py),
-    which runs in the release that is in use.
+    which runs in the release that is in use, or in a `container`.
 
     The process outlives this one, unless `end` is called.
     """
 
-    def __init__(self, application: Application, home: Path) -> None:
-        self.application = application
+    def __init__(self, application: Application, home: Path, container: str = "") -> None:
+        self.application, self.container = application, container
         self.home = home
         self._process: subprocess.Popen[str] | None = None
         self._place = (Path(), Path())
@@ -119,6 +123,27 @@ class Remote:
             answer = self._call("tasks", option_value(service, "-n"))
             return None if answer is None else [Task(**fields) for fields in answer]
         return None
+
+    def recorded(self, service: Service) -> list[Task] | None:
+        """The tasks that a worker runs by its record, which needs no answer of it; None without a record."""
+        with suppress(Unanswered, TimeoutError):
+            node = self.node(service)
+            own = [run for run in unfinished.read(self, time.time()).running if run.worker == node]
+            if own or self._call("is_recording", option_value(service, "-n")):
+                return [Task(run.id, run.task, run.start, self._call("limit", run.task)) for run in own]
+        return None
+
+    def consumes(self, service: Service) -> bool:
+        """Whether a worker answers that it takes tasks from queues."""
+        with suppress(Unanswered, TimeoutError):
+            return bool(self._call("ask", option_value(service, "-n"), "active_queues"))
+        return False
+
+    def hangs_after(self) -> dict[str, float]:
+        """For each recorded task, the seconds after which a run of it is overdue."""
+        with suppress(Unanswered, TimeoutError):
+            return {total.task: overdue_after(total) for total in record.totals(self)}
+        return {}
 
     def cancel(self, service: Service, *, gives_back: bool = False) -> None:
         """Stop a worker from consuming, if it answers; with `gives_back` it returns its reserved tasks."""
@@ -212,22 +237,27 @@ class Remote:
         return answer["answer"]
 
     def _running_process(self) -> subprocess.Popen[str]:
-        place = (self.home / "venv").resolve(), (self.home / "current").resolve()
+        place = self.home / "venv", self.home / "current"
+        place = place if self.container else (place[0].resolve(), place[1].resolve())
         if self._process and place == self._place:
             return self._process
         self.end()
         program = [str(place[0] / "bin" / "python"), "-c", *pack.program(worker), self.application.module]
         self._place, self._errors = place, tempfile.TemporaryFile()  # noqa: SIM115 - `end` closes it
+        entering = (
+            [programs.find("docker") or "docker", "exec", "-i", self.container] if self.container else []
+        )
+        options: dict[str, Any] = (
+            {} if self.container else {"env": ENVIRONMENT, "cwd": place[1], **account(self.application.user)}
+        )
         self._process = subprocess.Popen(
-            ["/bin/sh", "-c", SHELL, "sh", self.application.environment_file, *program],
+            [*entering, "/bin/sh", "-c", SHELL, "sh", self.application.environment_file, *program],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=self._errors,
             text=True,
-            env=ENVIRONMENT,
-            cwd=place[1],
             start_new_session=True,
-            **account(self.application.user),
+            **options,
         )
         return self._process
 

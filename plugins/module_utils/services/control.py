@@ -13,13 +13,10 @@ from .. import programs
 from ..durations import running_for
 from ..errors import HintedError
 from ..host import processes
-from ..layout import SUDO
+from ..layout import SUDO, TEMPORARY
 from . import log_lines
 from .description import LAUNCH, LOGS, Service
 from .public_state import PublicState
-
-# The end of the name of a service that stands in for another during a deployment, and shares its log file.
-TEMPORARY = ".temporary"
 
 
 class SupervisorError(HintedError):

@@ -251,7 +251,7 @@ class ProbedHost:
         reasons += [f"{package['pin']} will be installed" for package in upgrades]
         unused = unused_roles(target)
         with_work = self._roles_with_work(digest, every=full or bool(upgrades)) if reasons else set()
-        in_turn = self._takes_turns(with_work, digest)
+        in_turn = self._takes_turns(with_work)
         off = roles.switched_off(self.apps, facts["ours"])
         here = [
             role
@@ -276,16 +276,10 @@ class ProbedHost:
             "hop": broker.broker_upgrade(facts, new_release) if selected and not unused else "",
         }
 
-    def _takes_turns(self, with_work: Collection[str], digest: str) -> bool:
-        """Whether the host's workers are replaced one by one: beside those of other hosts, or of its own."""
-        running, seal = self.facts["running"], self.facts["seal"]
-        apps = zip(self.apps, self.role_variables, strict=False)
-        variables = [values for app, values in apps if app["label"] not in self.kept]
-        return no_longer_declared.in_turn(
-            running, self.target.groups.get("workers", [])
-        ) or roles.restarts_several_workers(
-            with_work, seal["digest"] if seal else "", digest, variables, running
-        )
+    def _takes_turns(self, with_work: Collection[str]) -> bool:
+        """Whether the host's workers are replaced one by one, each after its tasks."""
+        running, hosts = self.facts["running"], self.target.groups.get("workers", [])
+        return no_longer_declared.in_turn(running, hosts) or roles.restarts_workers(with_work, running)
 
     def _roles_with_work(self, digest: str, *, every: bool) -> set[str]:
         facts = self.facts

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from itertools import chain
 from typing import Any
 
 from ...module_utils.groups import APPLICATION, PROGRAMS, ROLES
@@ -22,14 +21,13 @@ def digest_inputs(
     by_application: Sequence[Mapping[str, Any]], options: Mapping[str, Collection[str]]
 ) -> dict[str, Any]:
     """Return each role's variables under the name `variables:ROLE`, for a host's digest, so that a later run
-    can tell which roles have changed. Each worker has a name of its own, `variables:celery_worker:NUMBER`.
+    can tell which roles have changed.
 
     `by_application` are the values of all roles' variables, `options` the names of each role's.
     """
     found: dict[str, object] = {
         f"{DECISIONS}:{role}": [
-            {name: variables[name] for name in names if name in variables and name != WORKERS}
-            for variables in by_application
+            {name: variables[name] for name in names if name in variables} for variables in by_application
         ]
         for role, names in options.items()
     }
@@ -37,7 +35,7 @@ def digest_inputs(
     workers = [variables.get(WORKERS) or () for variables in by_application]
     consumed = [[worker.get("queues") for worker in each] for each in workers]
     found[f"{DECISIONS}:{APPLICATION}"] = [found.get(f"{DECISIONS}:{APPLICATION}"), consumed]
-    return found | {f"{DECISIONS}:{WORKER}:{number}": one for number, one in enumerate(chain(*workers))}
+    return found
 
 
 def with_work(before: str, now: str, drifting: Iterable[str]) -> set[str]:
@@ -53,25 +51,12 @@ def with_work(before: str, now: str, drifting: Iterable[str]) -> set[str]:
     return roles | set(PROGRAMS) if APPLICATION in roles else roles
 
 
-def restarts_several_workers(
-    roles: Collection[str],
-    before: str,
-    now: str,
-    by_application: Iterable[Mapping[str, Any]],
-    running: Collection[str],
-) -> bool:
-    """Whether a run may restart several workers of one application on a host, which must then take turns.
+def restarts_workers(roles: Collection[str], running: Iterable[str]) -> bool:
+    """Whether a run in which these `roles` have work may restart a worker, which must finish its tasks first.
 
-    `roles` have work since the digest changed from `before` to `now`. `running` are the owners of running
-    services.
+    `running` are the owners of running services.
     """
-    has_several = any(
-        len(variables.get(WORKERS) or ()) > 1
-        and "-".join(filter(None, (WORKER, variables.get("celery_worker_app")))) in running
-        for variables in by_application
-    )
-    changed = [part for part in fingerprint.changed_parts(before, now) if _role_of(part) == WORKER]
-    return has_several and (APPLICATION in roles or len(changed) > 1 or f"{DECISIONS}:{WORKER}" in changed)
+    return WORKER in roles and any(owner.partition("-")[0] == WORKER for owner in running)
 
 
 def roles_of_host(roles: Collection[str], groups: Collection[str], *, in_turn: bool) -> list[str]:

@@ -213,25 +213,23 @@ WORKERS = {
         "--failed`, `status` and the alerts know of failed tasks only by this record.",
     ),
     "stack_keep_failed_arguments": Setting(
-        "whether failed tasks are saved with their arguments, so that you can resend them",
-        False,
-        example="true",
+        "whether failed and killed tasks are saved with their arguments, so that you can resend them",
+        True,
+        example="false",
         scope="shared",
         in_role="public",
         more="They stay in Redis for eight days, for `./inv tasks --failed --again`.",
     ),
     "stack_keep_failed_in_deploy": Setting(
-        "whether tasks that fail during a deployment are saved, so that you can resend them",
+        "with `false`, the same as `stack_keep_failed_arguments: false`",
         True,
         example="false",
         scope="shared",
         in_role="internal",
-        change="deploy",
-        more="If the release is rolled back, one command sends them again.",
     ),
     "stack_longest_task": Setting(
-        "how many seconds a stopping worker waits for its tasks; if you set a value other than 0, it is "
-        "also the time limit of tasks that have none",
+        "how many seconds a shutdown or `down` waits for running tasks; if you set a value other than 0, "
+        "it is also the time limit of tasks that have none",
         "{{ 300 | rabbitry.stack.unasked }}",
         type="int",
         minimum=0,

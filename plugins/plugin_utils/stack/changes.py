@@ -190,10 +190,10 @@ def _broker(app: App, asked: DeclaredApp, around: Surroundings) -> Iterator[Chan
 
 def _services(app: App, report: Report, around: Surroundings) -> Iterator[Change]:
     limit = max(report.limits, key=lambda limit: limit.longest_run, default=None)
-    why = "a stop or `deploy` kills a task after that"
+    why = "a shutdown or `down` kills a task after that"
     if limit and limit.longest_run == app["longest_task"] > app["asked_longest_task"]:
         of = f" of `{limit.task}`" if limit.task else ""
-        why = f"a stop or `deploy` waits for `{limit.option}`{of}, {age(limit.seconds)}"
+        why = f"a shutdown or `down` waits for `{limit.option}`{of}, {age(limit.seconds)}"
     yield Change("stop timeout", None, app["longest_task"] + STOPPING, why, "stack_longest_task")
     why = "a shell's is often 1024, and each connection counts"
     yield Change("limit of open files", None, around.open_files, why, "stack_open_files")

@@ -237,7 +237,7 @@ def _app(
         client=Client(**cast(Any, app["client"])),
         changes=tuple(changes),
         task_outcomes=bool(app["task_outcomes"]),
-        keep_failed_arguments=bool(app["keep_failed_arguments"]),
+        keep_failed_arguments=bool(app["keep_failed_arguments"] and app["keep_failed_in_deploy"]),
         smoke_tasks=tuple(map(SmokeTask.of, app["smoke_tasks"] or ())),
         workers=tuple(
             model.Worker(

@@ -40,7 +40,7 @@ NOT_PROVEN = Fault(
 )
 UNFINISHED = Fault(
     "the deployment was interrupted during long tasks, and some services still have the old release",
-    "./inv deploy   # finishes it; when these tasks have finished, `./inv rollback` rolls it back",
+    "./inv deploy   # finishes it; the old worker goes on with its tasks, and then restarts by itself",
 )
 
 
@@ -81,7 +81,7 @@ def deploy(
             attempt.build_and_switch(any_commit=any_commit)
             result = attempt.send_test_tasks()
             pages = attempt.check_programs(result)
-    attempt.keep_release()
+    unchanged.remember(environment, attempt.began, unchanged.ALL_BUT_SOURCES)
     attempt.print_summary()
     try:
         attempt.give_verdict(result)
@@ -166,11 +166,6 @@ class _Attempt:
                 result.doubts.append(f"`{finding.subject}` keeps failing{before}")
                 self.notes = [note for note in self.notes if note.subject != finding.subject]
         return findings
-
-    def keep_release(self) -> None:
-        """Record the release for the next command, and drop the messages that were saved for a rollback."""
-        unchanged.remember(self.environment, self.began, unchanged.ALL_BUT_SOURCES)
-        self.notes += trial.drop_messages(self.environment, self.stack, self.run)
 
     def print_summary(self) -> None:
         """Print each host's release, the tasks that were judged, the changed settings and the warnings."""

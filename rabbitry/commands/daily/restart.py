@@ -43,14 +43,22 @@ def restart(environment: Environment, service: str = "") -> None:
         return f" on {host.name}" if len(hosts) > 1 else ""
 
     # Each of these must be ready before the next one stops, so that another one works meanwhile.
-    awaited = {worker.service for app in stack.apps for worker in app.workers}
-    awaited |= {program.service for app in stack.apps for program in app.programs}
+    workers = {worker.service for app in stack.apps for worker in app.workers}
+    awaited = workers | {program.service for app in stack.apps for program in app.programs}
     warnings: list[Fault] = []
+    stopping = [(hosts[host.name], name) for host, names in order.stops for name in names if name in workers]
+    with report.progress() as progress:
+        # While everything still runs, so that tasks flow meanwhile.
+        for connection, name in stopping:
+            progress.tell(f"Wait for the tasks of {name}")
+            connection.finish_tasks(name, stops=False)
     with alerts_silenced(environment, stack, "restart"), report.progress() as progress:
         try:
             for host, names in order.stops:
                 with progress.step(f"Stop the clients{where(host)}") as phase:
-                    connect.to(environment, stack, host).stop(names)
+                    for name in (name for name in names if name in workers):
+                        warnings += hosts[host.name].finish_tasks(name, stops=True)
+                    hosts[host.name].stop(names)
                     phase.changed = len(names)
             for host, name in order.restarts:
                 with progress.step(f"Restart {name}{where(host)}") as phase:

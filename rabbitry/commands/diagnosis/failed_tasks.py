@@ -28,9 +28,9 @@ DAYS = record.KEPT[record.DAY]
 TRACEBACKS = 3
 # How many lost or repeating tasks are printed; `--json` has all.
 MOST_LINES = 50
-# RabbitMQ has these tasks among its dead letters, so workers do not keep them.
+# RabbitMQ has these tasks among its dead letters, unless they were acknowledged before.
 DEAD = ("NotRegistered", "Reject", "ContentDisallowed", "NotATask")
-KEEP = "write `stack_keep_failed_arguments: true`; then: ./inv up   # saves tasks that fail from then on"
+KEEP = "remove your `stack_keep_failed_*: false`; then: ./inv up   # saves tasks that fail from then on"
 
 
 def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_json: bool = False) -> int:
@@ -47,6 +47,7 @@ def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_j
     retrying: list[Retried] = []
     lost: list[tuple[str, Begun]] = []
     repeated: list[tuple[str, Begun]] = []
+    saved: set[str] = set()
     with open_clients(environment, stack, app) as applications:
         for clients in applications:
             if not clients.stack.app.task_outcomes:
@@ -56,20 +57,22 @@ def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_j
                 name, begun = clients.stack.app.name, unfinished.read(redis, now)
                 groups += failed.groups(redis, name, wanted, now)
                 retrying += failed.only_retried(redis, name, wanted, now)
-            lost += [(name, run) for run in failed.chosen_runs(begun.lost, wanted)]
+                saved |= {one.id for one in failed.chosen_messages(kept.saved(redis, now), wanted)}
+            chosen = failed.chosen_runs(begun.lost, wanted)
+            lost += [(name, run) for run in begun.lost if run in chosen or run.id in saved]
             repeated += [(name, run) for run in failed.chosen_runs(begun.repeated, wanted)]
     groups.sort(key=lambda group: (-(group.latest.time if group.latest else 0), -group.failed, group.task))
     if as_json:
         report.document(
             failures=[asdict(group) for group in groups],
-            lost=[{"app": name, **asdict(run)} for name, run in lost],
+            lost=[{"app": name, **asdict(run), "kept": run.id in saved} for name, run in lost],
             repeated=[{"app": name, **asdict(run)} for name, run in repeated],
             retrying=[asdict(one) for one in retrying],
             days=DAYS,
         )
         return 0
     if lost or repeated:
-        _print_unfinished([*lost, *repeated], now, several=len(applications) > 1)
+        _print_unfinished([*lost, *repeated], saved, now, several=len(applications) > 1)
     if retrying:
         if lost or repeated:
             report.line("")
@@ -78,18 +81,22 @@ def show(environment: Environment, wanted: Sequence[str], *, app: str = "", as_j
         if lost or repeated or retrying:
             report.line("")
         _print(groups, now, several=len(applications) > 1)
-        _note_next_steps(groups, _command(wanted, app), has_dead_letters=stack.has_amqp)
     elif not (lost or repeated or retrying):
         which = f" `{' '.join(wanted)}`" if wanted else ""
         report.line(f"no failure of a task{which} was recorded in the last {DAYS} days")
+    _note_next_steps(groups, _command(wanted, app) if saved else "", has_dead_letters=stack.has_amqp)
     return 0
 
 
-def _print_unfinished(runs: Sequence[tuple[str, Begun]], now: float, *, several: bool) -> None:
+def _print_unfinished(
+    runs: Sequence[tuple[str, Begun]], saved: set[str], now: float, *, several: bool
+) -> None:
     """Print the latest of the tasks that were lost, or have begun again and again."""
     first, latest = 0 if several else 1, sorted(runs, key=lambda pair: -pair[1].time)[:MOST_LINES]
     rows = [
-        (app, run.task, run.id, run.worker, f"{age(max(0, now - run.start))} ago", _outcome(run))[first:]
+        (app, run.task, run.id, run.worker, f"{age(max(0, now - run.start))} ago", _outcome(run, saved))[
+            first:
+        ]
         for app, run in latest
     ]
     report.table(rows, ("application", "task", "id", "worker", "began", "then")[first:])
@@ -107,14 +114,14 @@ def _print_retrying(tasks: Sequence[Retried], now: float, *, several: bool) -> N
     _print_tracebacks(tasks)
 
 
-def _outcome(run: Begun) -> str:
+def _outcome(run: Begun, saved: set[str]) -> str:
     if not run.why:
         outcome = f"repeats: it started at least {run.starts:,} times"
     elif run.starts:
         outcome = f"started again, after {run.why}"
     else:
         outcome = f"lost: {run.why}" + ("; the broker will deliver it again" if run.comes_again else "")
-    return outcome + ("; revoked" if run.is_revoked else "")
+    return outcome + ("; revoked" if run.is_revoked else "; saved" if run.id in saved else "")
 
 
 def _print(groups: Sequence[Group], now: float, *, several: bool) -> None:
@@ -145,9 +152,9 @@ def _note_next_steps(groups: Sequence[Group], command: str, *, has_dead_letters:
     if len(groups) > TRACEBACKS:
         chosen = shlex.join([f"{groups[TRACEBACKS].task} {groups[TRACEBACKS].exception}"])
         lines.append(f"another traceback: {COMMAND} {chosen}")
-    if any(group.kept for group in groups):
+    if command:
         lines.append(f"to send the saved tasks again: {command} --again")
-    if has_dead_letters and any(group.exception in DEAD for group in groups):
+    if has_dead_letters and any(group.exception in DEAD and not group.kept for group in groups):
         lines.append("unregistered and rejected tasks are dead letters: ./inv dead-letters")
     if lines:
         report.note("\n" + "\n".join(lines))
@@ -165,7 +172,7 @@ def send_again(environment: Environment, wanted: Sequence[str], *, app: str = ""
         places = []
         for clients in held.enter_context(open_clients(environment, stack, app)):
             redis = held.enter_context(redis_session.opened(clients))
-            places.append((clients, redis, failed.chosen_messages(kept.list_messages(redis), wanted)))
+            places.append((clients, redis, failed.chosen_messages(kept.saved(redis, time.time()), wanted)))
         total, sent = sum(len(chosen) for _, _, chosen in places), 0
         if not total:
             keeps = any(clients.stack.app.keep_failed_arguments for clients, _, _ in places)

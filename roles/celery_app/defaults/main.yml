@@ -173,9 +173,9 @@ celery_app_task_log: true
 # --failed`, `status` and the alerts know of failed tasks only by this record.
 celery_app_task_outcomes: true
 
-# Whether failed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days, for `./inv
-# tasks --failed --again`.
-celery_app_keep_failed_arguments: false
+# Whether failed and killed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days,
+# for `./inv tasks --failed --again`.
+celery_app_keep_failed_arguments: true
 
 ## Internal: only Rabbitry's own playbooks set these
 
@@ -214,6 +214,5 @@ celery_app_deploy_deadline: 60
 # The default `timeout` is 30 seconds. Arguments are no place for secrets.
 celery_app_smoke_tasks: []
 
-# Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is rolled back, one command
-# sends them again.
+# With `false`, the same as `stack_keep_failed_arguments: false`.
 celery_app_keep_failed_in_deploy: true

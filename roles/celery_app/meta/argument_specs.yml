@@ -256,9 +256,7 @@ argument_specs:
         type: bool
         default: true
       celery_app_keep_failed_in_deploy:
-        description: >-
-          Internal. Whether tasks that fail during a deployment are saved, so that you can resend them. If the release is rolled back, one command sends
-          them again.
+        description: 'Internal. With `false`, the same as `stack_keep_failed_arguments: false`.'
         type: bool
         default: true
 
@@ -313,7 +311,7 @@ argument_specs:
         default: true
       celery_app_keep_failed_arguments:
         description: >-
-          Whether failed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days, for `./inv tasks --failed
-          --again`.
+          Whether failed and killed tasks are saved with their arguments, so that you can resend them. They stay in Redis for eight days, for `./inv
+          tasks --failed --again`.
         type: bool
-        default: false
+        default: true

@@ -17,6 +17,5 @@
     outcomes: "{{ celery_app_task_outcomes }}"
     smoke_tasks: "{{ celery_app_smoke_tasks if __celery_app_has_last_workers else [] }}"
     despite_failures: "{{ celery_app_despite_failures }}"
-    keep_failed: "{{ celery_app_keep_failed_in_deploy }}"
     keep: "{{ celery_app_keep_releases }}"
   register: __celery_app_rollout

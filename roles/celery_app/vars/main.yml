@@ -22,7 +22,7 @@ __celery_app_environment:
   RABBITRY_OWN_QUEUES: "{{ 'yes' if celery_app_own_queues | bool else '' }}"
   RABBITRY_TASK_LOG: "{{ 'yes' if celery_app_task_log | bool else 'no' }}"
   RABBITRY_TASK_OUTCOMES: "{{ 'yes' if celery_app_task_outcomes | bool else 'no' }}"
-  RABBITRY_KEEP_FAILED_ARGUMENTS: "{{ 'yes' if celery_app_keep_failed_arguments | bool else 'no' }}"
+  RABBITRY_KEEP_FAILED_ARGUMENTS: "{{ 'yes' if celery_app_keep_failed_arguments | bool and celery_app_keep_failed_in_deploy | bool else 'no' }}"
   # Releases are read-only; this is the application's own directory, on each host another.
   RABBITRY_DATA: "{{ __celery_app_data_dir }}"
   # What root runs by hand leaves nothing behind among our files; releases come with their bytecode.

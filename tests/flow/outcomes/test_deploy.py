@@ -26,7 +26,6 @@ DECISIONS = {
     "stack_workers": [{"name": "default", "concurrency": 2}],
     "stack_beat_enabled": False,
     "stack_flower_enabled": False,
-    "stack_keep_failed_arguments": True,
 }
 STREAM = """\
 import itertools, threading, shop

@@ -6,6 +6,7 @@ import json
 import re
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -71,6 +72,18 @@ def status_names(shop, identifier):
     return " ".join(said.text.split()) if said.rc and identifier in said.text else ""
 
 
+@contextmanager
+def short_stop_timeout(shop):
+    """Let systemd kill a stopping worker after a second."""
+    folder = f"/run/systemd/system/{WORKER}.service.d"
+    shop.host.run(f"mkdir -p {folder} && printf '[Service]\\nTimeoutStopSec=1' >{folder}/short.conf")
+    shop.host.run(["systemctl", "daemon-reload"])
+    try:
+        yield
+    finally:
+        shop.host.run(f"rm -r {folder} && systemctl daemon-reload")
+
+
 def test_a_restart_loses_no_task_and_keeps_a_revocation(shop):
     send(shop, "work.delay('long', 8)")
     wait_until(lambda: has_begun(shop, "long"), SOON, "the task runs")
@@ -92,6 +105,41 @@ def test_the_task_of_a_killed_worker_is_named_until_it_is_revoked(shop):
     assert listed(shop, "lost") == [identifier]
     shop.inv("tasks", "--revoke", identifier)
     wait_until(lambda: shop.inv("status", check=False).rc == 0, SOON, "nothing is wrong", every=2)
+
+
+def test_a_task_that_a_stop_has_killed_runs_when_it_is_sent_again(shop):
+    identifier = send(shop, "gated.delay('stopped')")
+    wait_until(lambda: identifier in shop.inv("tasks").out, SOON, "the task runs")
+    with short_stop_timeout(shop):
+        shop.host.run(["systemctl", "restart", WORKER], seconds=SOON)
+    assert re.search(f"{identifier} .* lost: its worker was killed; saved", shop.inv("tasks", "--failed").out)
+    shop.host.run(["touch", f"{DATA}/stopped.go"])
+    assert "sent again: 1 of 1" in shop.inv("tasks", "--failed", "--again", "--yes").out
+    wait_until(lambda: has_begun(shop, "stopped.done"), SOON, "the task has finished")
+    assert identifier not in listed(shop, "lost")
+
+
+@pytest.mark.parametrize(
+    "words", [["deploy"], ["up"], ["rollback"], ["restart", "worker"], ["restart"]], ids=" ".join
+)
+def test_a_command_waits_for_a_task_without_a_time_limit_while_other_tasks_run(shop, words):
+    name = "-".join(words)
+    identifier = send(shop, f"gated.delay('{name}')")
+    wait_until(lambda: identifier in shop.inv("tasks").out, SOON, "the task runs")
+    write(shop, {"deploy": 7, "up": 8}.get(name, 0))
+    line = f"./inv {' '.join(words)} >/srv/said 2>&1"
+    shop.host.write("/srv/said", "")
+    with short_stop_timeout(shop), ThreadPoolExecutor() as threads:
+        command = threads.submit(shop.host.run, line, cwd=CLONE, seconds=400)
+        try:
+            wait_until(lambda: identifier in shop.host.read("/srv/said"), 300, "it names the task", every=1)
+            send(shop, f"work.delay('beside-{name}')")
+            wait_until(lambda: has_begun(shop, f"beside-{name}"), SOON, "a new task has run")
+            assert "queue_not_consumed" not in shop.inv("status", check=False).text
+        finally:
+            shop.host.run(["touch", f"{DATA}/{name}.go"])
+    assert command.result().rc == 0 and "sudo kill -9" in shop.host.read("/srv/said")
+    assert has_begun(shop, f"{name}.done") and identifier not in listed(shop, "lost")
 
 
 def test_a_task_that_kills_its_process_each_time_is_named(shop):

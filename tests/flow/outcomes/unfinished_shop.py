@@ -32,6 +32,14 @@ def work(name, seconds=0):
     threading.Event().wait(seconds)
 
 
+@app.task
+def gated(name):
+    data = Path(os.environ["RABBITRY_DATA"])
+    while not (data / f"{name}.go").exists():
+        threading.Event().wait(0.1)
+    (data / f"{name}.done").touch()
+
+
 @app.task(acks_late=True, reject_on_worker_lost=True)
 def poison():
     os.kill(os.getpid(), signal.SIGKILL)

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import json
 import socket
 import subprocess
 import sys
 import time
-from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, workers
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import record, workers
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts, rows_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import (
     EXPIRED,
@@ -19,7 +17,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_for
 )
 from celery.worker.state import active_requests
 
-from rabbitry.messages import failed
 from tests.support.celery_faults.library import LIB
 from tests.unit.shared.simulations.tally import days, request, worker
 
@@ -65,13 +62,8 @@ class Request:
     """What the record reads of a request that Celery has received."""
 
     def __init__(self, acknowledged=False, **message):
-        self.id, self.message = (
-            "7c1e",
-            SimpleNamespace(acknowledged=acknowledged, delivery_info={}, **message),
-        )
-        self.task = SimpleNamespace(
-            name="shop.work", Strategy="celery.worker.strategy:default", acks_late=False
-        )
+        vars(self).update(vars(request("7c1e", 0)))
+        vars(self.message).update(acknowledged=acknowledged, **message)
 
 
 @pytest.mark.parametrize(
@@ -171,48 +163,6 @@ def test_an_entry_counts_its_failures_since_its_last_success(worker):
     assert run("SUCCESS") == ("SUCCESS", "", 0) and not worker.tally.held
 
 
-def test_a_kept_message_is_sent_as_it_came_but_with_its_retries_and_at_once(worker):
-    worker.fail(body=b"\x80\x04")
-    worker.write()
-    (one,) = kept.list_messages(worker.redis)
-    (group,) = failed.groups(worker.redis, "app", ["work", "KeyError"], time.time())
-    assert (group.failed, group.kept, group.traceback) == (1, 1, "Traceback\nno")
-    assert not failed.groups(worker.redis, "app", ["Key"], time.time())
-    taken = kept.take(worker.redis, one)
-    assert failed.as_new(json.loads(taken[0])) == {
-        "body": b"\x80\x04",
-        "headers": {"id": "7c1e", "retries": 0, "eta": None},
-        "correlation_id": "7c1e",
-        "delivery_mode": 2,
-        "content_type": "application/x-python-serialize",
-        "content_encoding": "binary",
-        "exchange": "tasks",
-        "routing_key": "math",
-        "priority": 4,
-    }
-    assert kept.take(worker.redis, one) is None and not kept.list_messages(worker.redis)
-    kept.put_back(worker.redis, one, *taken)
-    assert kept.list_messages(worker.redis) == [one]
-
-
-def test_only_the_latest_messages_are_kept_and_no_large_ones_or_dead_letters(worker, monkeypatch):
-    monkeypatch.setattr(worker.writer, "MOST_BYTES_OF_MESSAGES", 30_000)
-    for number in range(5):
-        worker.fail(identifier=str(number), body=b"x" * 9000)
-    worker.fail(identifier="large", body=b"x" * 70_000)
-    worker.fail(identifier="dead", exception="NotRegistered", body=b"x")
-    worker.write()
-    assert [one.id for one in kept.list_messages(worker.redis)] == ["3", "4"]
-    assert len(worker.redis.data[kept.MESSAGES]) == 2
-
-
-def test_no_message_is_kept_unasked(worker):
-    worker.tally.always_keeps = False
-    worker.fail(body=b"x")
-    worker.write()
-    assert kept.MESSAGES not in worker.redis.data
-
-
 def test_a_worker_writes_its_own_runs_with_those_that_have_not_ended(worker):
     worker.write()
     assert not worker.tally.has_news() and not workers.read(worker.redis, "a1", "")
@@ -227,36 +177,6 @@ def test_a_worker_writes_its_own_runs_with_those_that_have_not_ended(worker):
     assert (runs.succeeded, runs.failed, runs.begun, runs.running_for(15)) == (600, 1, 604, 2)
     assert (runs.first_failed, runs.first_longest, len(runs.latest)) == (1, 0.25, 50)
     assert found.name == "one@web1" and found.is_alive(time.time())
-
-
-@pytest.mark.parametrize(("release", "expected"), [("a1", ["failed", "hung"]), ("other", [])])
-def test_on_trial_the_messages_of_failed_and_of_hanging_tasks_are_kept(worker, release, expected):
-    tally = worker.tally
-    tally.always_keeps, tally.trial = False, None
-    kept.begin_trial(worker.redis, release, "", "run-1")
-    worker.fail(identifier="failed", body=b"x")
-    message = SimpleNamespace(body=b"x", headers={}, properties={}, delivery_info={})
-    message.content_type = message.content_encoding = ""
-    worker.write()
-    for identifier in ("hung", "long", "late", "young"):
-        tally.hold(identifier, worker.module.Held("shop.work", 0, "", message))
-    tally.note_running(
-        [request("hung", 9), request("long", 9), request("late", 9, True), request("young", 1)]
-    )
-    worker.write()
-    tally.add("shop.work", "long", 0, "SUCCESS", None, 9.0, None)
-    worker.write()
-    messages = kept.end_trial(worker.redis, "run-1")
-    assert sorted(message.id for message in failed.chosen_messages(messages, ["run-1"])) == expected
-    assert [message.id for message in failed.chosen_messages(messages, [])] == expected[:1]
-    assert not failed.chosen_messages(messages, ["run-2"])
-    assert sum(group.kept for group in failed.groups(worker.redis, "app", ["run-1"], time.time())) == len(
-        expected
-    )
-    kept.drop(worker.redis, messages)
-    worker.fail(identifier="afterwards", body=b"x")
-    worker.write()
-    assert not kept.list_messages(worker.redis) and not tally.keeps_arguments
 
 
 CHILD = """

@@ -185,12 +185,12 @@ def test_tasks_cost_no_call_of_redis(one, monkeypatch):
     monkeypatch.setattr(fake_record.Pipeline, "execute", counted)
     monkeypatch.setattr(time, "time", lambda: 1.8e9 + 30)
     for number in (1, 5000):
-        one.tally.note_running([request(str(running), 1) for running in range(min(number, 100))])
+        one.tally.note_running([request(str(running), 0) for running in range(min(number, 100))])
         for identifier in range(number):
             one.tally.add("shop.work", str(identifier), 0, "SUCCESS", 0.2, 0.2, None)
         one.write()
-    # One transaction a write, however many tasks have run. The times of the first need no second write.
-    assert sent == [38, 36]
+    # One transaction a write, however many tasks have run; at most 32 short ones have their message saved.
+    assert sent == [44, 72]
 
 
 @pytest.fixture
@@ -374,7 +374,7 @@ def test_a_refused_task_is_saved_unless_the_broker_has_it(
 
 
 def test_a_refused_task_is_not_saved_unasked(one, refusing):
-    one.tally.always_keeps = False
+    one.tally.kept.is_on = False
     refusing.refuse("7c1e", DecodeError)
     assert refusing.saved() == []
 

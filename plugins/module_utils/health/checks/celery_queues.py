@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ...durations import age
+from ...layout import TEMPORARY
 from ...model import BACKEND, Stack, Worker
 from ...phrases import counted
 from ..evidence import Evidence
@@ -247,10 +248,14 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
     exists.
     """
     queues = evidence.broker.queues_of(stack.app.vhost)
-    recorded = [] if stack.has_amqp else Flow(stack, evidence).record["workers"]
+    every = Flow(stack, evidence).record["workers"]
+    recorded = [] if stack.has_amqp else every
+    # While a temporary worker has its queues, a worker finishes long tasks, for however long they take.
+    covers = {one["name"].partition("@")[0] for one in every if one["queues"] and not one["is_silent"]}
     for worker in workers(stack, evidence):
         name = worker.service
-        if not evidence.runs(name) or seconds_since_start(evidence, name) <= START_TIME:
+        is_starting = seconds_since_start(evidence, name) <= START_TIME
+        if not evidence.runs(name) or is_starting or worker.name + TEMPORARY in covers:
             continue
         taken = set(consumed_queues(stack, worker, evidence))
         # Redis does not tell for which queues a client waits; the worker's record does.

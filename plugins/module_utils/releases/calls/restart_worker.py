@@ -1,4 +1,4 @@
-"""Restarts one worker of this host in the same way as a deployment does, for `restart` and `maintenance`."""
+"""Restarts or stops a worker of this host after its tasks, for `restart` and `maintenance`."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import TypedDict
 
 from ...errors import Fault, HintedError
 from ...services import supervisor
+from ...services.description import Service
 from ..handover import Handover
 from ..rolling import Rolling, alone_in
 from ..worker_check import Application, Remote, option_value
@@ -25,16 +26,38 @@ def restart_worker(name: str, only_wait: bool = False) -> Restarted:
 
     With `only_wait` the new process has been started already.
     """
-    if not (entry := supervisor.recorded([name]).get(name)):
-        raise HintedError(f"service `{name}` is not known on {socket.gethostname()}", "./inv up")
-    service = supervisor.service_of_entry(entry)
-    home = Path(service.working_dir).parent
-    remote = Remote(Application(option_value(service, "-A"), service.user, service.environment_file), home)
-    handover = Handover(supervisor.control(), remote, gives_back=True)
-    rolling = Rolling(handover, service.ready.timeout)
-    with alone_in(home):
+    service, handover = _handover(name)
+    rolling, remote = Rolling(handover, service.ready.timeout), handover.remote
+    with alone_in(remote.home):
         failed = rolling.confirm(service) if only_wait else rolling.restart(service)
     # After an exception the process goes on, so that no worker is left without its queues.
     remote.end()
     notes = rolling.notes + [worker.fault() for worker in handover.killed]
     return {"fault": failed.fault if failed else None, "notes": notes}
+
+
+def finish_tasks(name: str, stops: bool) -> list[dict[str, str]]:
+    """Wait for a worker's tasks while it takes others; with `stops`, stop it after all of its tasks.
+
+    Returns a warning if it had to be killed.
+    """
+    service, handover = _handover(name)
+    if not (state := handover.state(service)).running:
+        return []
+    drain, killed = handover.drain_of(service, state.pid), None
+    if stops:
+        killed = drain.shut_down()
+        handover.control.stop([service])
+    else:
+        drain.await_present_tasks()
+    handover.remote.end()
+    return [killed.fault()] if killed else []
+
+
+def _handover(name: str) -> tuple[Service, Handover]:
+    if not (entry := supervisor.recorded([name]).get(name)):
+        raise HintedError(f"service `{name}` is not known on {socket.gethostname()}", "./inv up")
+    service = supervisor.service_of_entry(entry)
+    application = Application(option_value(service, "-A"), service.user, service.environment_file)
+    remote = Remote(application, Path(service.working_dir).parent)
+    return service, Handover(supervisor.control(), remote, gives_back=True)

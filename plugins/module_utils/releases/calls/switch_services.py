@@ -83,8 +83,7 @@ def _switch(params: RolloutArguments, application: Application, rolling: Rolling
         Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
     )
     smoke_tasks = [*map(SmokeTask.of, params["smoke_tasks"])]
-    keeping_run = params["run"] if params["keep_failed"] else ""
-    trial = Trial(handover.remote, params["outcomes"], smoke_tasks, keeping_run)
+    trial = Trial(handover.remote, params["outcomes"], smoke_tasks)
     is_on_trial = params["by"] == "deploy" and not params["despite_failures"]
     rollout = Rollout(
         home,

@@ -63,6 +63,13 @@ class Arrivals:
         if request.task.Strategy == STRATEGY:
             self.new.append(Arrival(str(request.id), request.task, request.message, ref(request)))
 
+    def find(self, identifier: str, task: str) -> Arrival | None:
+        """The message of `task` to which the next end with this ID belongs."""
+        self._take_new()
+        same = self.open.get(identifier) or SameId()
+        likely = (*same.arrivals[same.ends :], *same.arrivals)
+        return next((one for one in likely if one.task.name == task), None)
+
     def end(self, identifier: str) -> bool:
         """Note the end of a message; False if each message with this ID has had its end already."""
         self._take_new()

@@ -180,7 +180,7 @@ class Collector:
             except Exception as error:
                 rabbitry_call.complain(error)
             # A worker refuses a backlog faster than its writes come due.
-            if len(self.tally.messages) >= MOST_WAITING and not self.has_failed:
+            if len(self.tally.kept.new) >= MOST_WAITING and not self.has_failed:
                 self.write()
 
     def read_child(self, child: Any, unread: bytearray) -> bool:

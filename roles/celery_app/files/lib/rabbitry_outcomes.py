@@ -23,10 +23,11 @@ from celery import signals, states
 from celery.bootsteps import StartStopStep
 from celery.exceptions import InvalidTaskError, Reject
 from rabbitry_collector import PROBES, WRITING, Channel, Collector
+from rabbitry_kept import has_dead_letters
 from rabbitry_loader import SENT, records_outcomes
 from rabbitry_patches import switched_off
 from rabbitry_record_format import EXPIRED, NO_TASK, REFUSED, WAS_REVOKED
-from rabbitry_tally import DISCARDED, OTHER, Held, cause_named, has_dead_letters
+from rabbitry_tally import DISCARDED, OTHER, Held, cause_named
 from rabbitry_unfinished import is_redelivered, message_mark
 
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
@@ -219,18 +220,9 @@ def receive(request: Any, **_: object) -> None:
         return
     collector.tally.arrivals.receive(request)
     collector.waits.receive(request)
-    if collector.tally.keeps_arguments or rabbitry_call.ENTRY in request.request_dict:
+    if entry := request.request_dict.get(rabbitry_call.ENTRY):
         retries = request.request_dict.get("retries") or 0
-        hold(collector, request.task.name, request.id, retries, request.message)
-
-
-def hold(collector: Collector, task: str, identifier: str, retries: int, message: Any) -> None:
-    """Keep a received task's message until the task ends, if it was sent for a schedule entry or the
-    arguments of failed tasks are kept.
-    """
-    entry = (message.headers or {}).get(rabbitry_call.ENTRY)
-    if entry or collector.tally.keeps_arguments:
-        collector.tally.hold(identifier, Held(task, retries, str(entry or ""), message))
+        collector.tally.hold(request.id, Held(request.task.name, retries, str(entry)))
 
 
 def refuse(name: str, id: str, message: Any, **_: object) -> None:
@@ -238,7 +230,8 @@ def refuse(name: str, id: str, message: Any, **_: object) -> None:
     if collector:
         name = collector.tally.unknown(str(name))
         refused.add(name)
-        hold(collector, name, id, 0, message)
+        entry = str((message.headers or {}).get(rabbitry_call.ENTRY) or "")
+        collector.tally.hold(id, Held(name, 0, entry, None if has_dead_letters() else message))
         text = "the release has no task of this name" if name != OTHER else "the release has no such tasks"
         post(name, id, None, states.FAILURE, None, None, cause_named("NotRegistered", text))
 
@@ -259,7 +252,7 @@ def discard(message: Any, exc: BaseException | None, is_rejected: bool = True, *
     # The exception's text may have the task's arguments.
     text = f"the worker did not accept a message of the type {message.content_type}"
     cause = cause_named(type(exc).__name__ if exc else "NotATask", text)
-    is_saved = identifier and collector.tally.keeps_arguments and not (is_rejected and has_dead_letters())
+    is_saved = identifier and not (is_rejected and has_dead_letters())
     post_discarded(name, identifier, headers, cause, refused_message=message if is_saved else None)
 
 
@@ -280,9 +273,9 @@ def post_discarded(
 ) -> None:
     if collector:
         # Celery may not have sent `task_received` for it.
-        entry, is_refused = headers.get(rabbitry_call.ENTRY), refused_message is not None
-        if entry or is_refused:
-            collector.tally.hold(identifier, Held(task, 0, str(entry or ""), refused_message, is_refused))
+        entry = headers.get(rabbitry_call.ENTRY)
+        if entry or refused_message is not None:
+            collector.tally.hold(identifier, Held(task, 0, str(entry or ""), refused_message))
         post(task, identifier, None, state, None, None, cause)
 
 

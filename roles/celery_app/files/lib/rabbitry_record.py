@@ -18,6 +18,7 @@ from typing import Any
 import rabbitry_keys
 import rabbitry_streaks
 from celery import states
+from rabbitry_kept import Kept
 from rabbitry_record_format import (
     DAY,
     ENTRIES,
@@ -28,6 +29,8 @@ from rabbitry_record_format import (
     MESSAGES,
     MICROSECONDS,
     MINUTE,
+    MOST_BYTES_OF_MESSAGES,
+    MOST_MESSAGES,
     RELEASES,
     RESULT,
     RETRIES,
@@ -36,7 +39,6 @@ from rabbitry_record_format import (
     START_COUNTS,
     STARTS,
     TOTAL,
-    TRIAL,
     WARM_UP,
     WORKERS,
     has_result,
@@ -52,12 +54,11 @@ LIMITS = {
     FAILURES: (200, 8 * DAY, [f"{FAILURES}:tracebacks"]),
     RETRIES: (200, 8 * DAY, [f"{RETRIES}:tracebacks"]),
     ENTRIES: (1000, 400 * DAY, [FAILED_ENTRIES]),
-    MESSAGES: (10_000, 8 * DAY, []),
+    MESSAGES: (MOST_MESSAGES, 8 * DAY, []),
     WORKERS: (1000, 8 * DAY, []),
     LOST: (2000, 8 * DAY, []),
     STARTS: (2000, 8 * DAY, [START_COUNTS]),
 }
-MOST_BYTES_OF_MESSAGES = 32 * 2**20
 # With more fields the totals begin again: names of tasks come and go.
 MOST_TOTALS, TOTALS_KEPT = 50_000, 40 * DAY
 
@@ -66,12 +67,9 @@ def write(client: Any, tally: Tally) -> None:
     """Write a worker's counted task outcomes, `tally`, to Redis in one transaction, and then reset the tally.
     Raises the Redis client's errors.
     """
-    if tally.trial != "":
-        value = client.get(OUTCOMES + TRIAL) or ""
-        tally.set_trial(value.decode(errors="replace") if isinstance(value, bytes) else value)
     commands = client.pipeline()
     grown = {SAMPLES[state] for state, _, _ in tally.samples}
-    grown |= {name for name, news in ((ENTRIES, tally.entries), (MESSAGES, tally.messages)) if news}
+    grown |= {name for name, news in ((ENTRIES, tally.entries), (MESSAGES, tally.kept.new)) if news}
     grown |= {name for name, news in ((LOST, tally.begun.lost), (STARTS, tally.begun.starts)) if news}
     rabbitry_streaks.write(client, commands, OUTCOMES + TOTAL, tally.streaks)
     _counts(commands, tally)
@@ -88,11 +86,7 @@ def write(client: Any, tally: Tally) -> None:
         has_succeeded, failures = tally.in_a_row[entry]
         (commands.hset if has_succeeded else commands.hincrby)(OUTCOMES + FAILED_ENTRIES, entry, failures)
         _put(commands, ENTRIES, entry, outcome["time"], json.dumps(outcome))
-    for key, (moment, text) in tally.messages.items():
-        _put(commands, MESSAGES, tally.field(key, text), moment, text)
-    if tally.finished:
-        commands.hdel(OUTCOMES + MESSAGES, *tally.finished)
-        commands.zrem(f"{OUTCOMES}{MESSAGES}:times", *tally.finished)
+    _messages(commands, tally.kept)
     workers = workers_key(tally)
     commands.hset(workers, tally.worker, tally.runs.as_json())
     commands.expire(workers, KEPT[DAY] * DAY)
@@ -103,14 +97,14 @@ def write(client: Any, tally: Tally) -> None:
     commands.zrangebyscore(f"{OUTCOMES}{STARTS}:times", time.time() - MINUTE, "+inf")
     # When one command fails the others have run, and must not be repeated.
     again, totals = commands.hlen(OUTCOMES + TOTAL).execute(raise_on_error=False)[-2:]
+    has_failures = tally.kept.has_failures
     tally.clear()
-    tally.finished.clear()
     tally.runs.mark_written()
     tally.begun.count_first_starts(again)
     if totals > MOST_TOTALS:
         client.delete(OUTCOMES + TOTAL)
     for name in grown:
-        _trim(client, name)
+        _trim(client, name, by_size=name == MESSAGES and has_failures)
 
 
 def workers_key(tally: Tally) -> str:
@@ -163,6 +157,19 @@ def _begun(commands: Any, begun: Begun) -> None:
         _put(commands, STARTS, field, run["time"], json.dumps(run))
 
 
+def _messages(commands: Any, kept: Kept) -> None:
+    if kept.ended:
+        commands.hdel(OUTCOMES + MESSAGES, *kept.ended)
+        commands.zrem(f"{OUTCOMES}{MESSAGES}:times", *kept.ended)
+    for field, (_, text) in kept.new.items():
+        commands.hset(OUTCOMES + MESSAGES, field, text)
+    # Those of running tasks stay the newest, so that no limit removes them.
+    running = dict.fromkeys(filter(None, kept.running.values()), time.time())
+    if times := {**{field: moment for field, (moment, _) in kept.new.items()}, **running}:
+        commands.zadd(f"{OUTCOMES}{MESSAGES}:times", times)
+        _expire(commands, MESSAGES)
+
+
 def _lost(commands: Any, runs: list[Run]) -> None:
     for run in runs:
         _put(commands, LOST, f"{run['task']}\t{run['id']}", run["time"], json.dumps(run))
@@ -205,14 +212,14 @@ def _put(commands: Any, name: str, field: str, moment: float, text: str) -> None
     commands.zadd(f"{OUTCOMES}{name}:times", {field: moment})
 
 
-def _trim(client: Any, name: str) -> None:
+def _trim(client: Any, name: str, *, by_size: bool = False) -> None:
     """Remove the oldest fields from the Redis hash `name` of task outcomes until it is within its limits of
-    count, age and size.
+    count and age; `by_size`, which reads all fields, also within that of size.
     """
     (most, seconds, others), index = LIMITS[name], f"{OUTCOMES}{name}:times"
     old = {*client.zrange(index, 0, -most - 1), *client.zrangebyscore(index, 0, time.time() - seconds)}
     size = 0
-    for field in client.zrevrange(index, 0, most) if name == MESSAGES else ():
+    for field in client.zrevrange(index, 0, most) if by_size else ():
         size += int(field.split()[-1])
         if size > MOST_BYTES_OF_MESSAGES:
             old.add(field)

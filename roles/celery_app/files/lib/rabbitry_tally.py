@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import base64
 import os
 import sys
 import time
@@ -13,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from celery import states
-from kombu.utils import json
 from rabbitry_arrivals import Arrivals
+from rabbitry_kept import Kept, is_dead_letter
 from rabbitry_masking import mask_exception_text
 from rabbitry_record_format import (
     BEGAN_EARLIER,
@@ -26,8 +25,8 @@ from rabbitry_record_format import (
     ON_PURPOSE,
     PROCESS_KILLED,
     UNEXPLAINED,
-    UNFINISHED,
     WAS_REVOKED,
+    label_of,
 )
 from rabbitry_runs import WorkerRuns
 from rabbitry_streaks import Streak
@@ -37,41 +36,29 @@ WAITS, RUNS = ([*(f"{name}<={bound:g}" for bound in BOUNDS), f"{name}>"] for nam
 # The name for tasks, and for a task's exceptions, beyond these limits.
 OTHER = "(other)"
 MOST_TASKS, MOST_UNKNOWN, MOST_EXCEPTIONS = 500, 20, 10
-# What waits for Redis: minutes of counts, and samples, entries or messages.
+# What waits for Redis: minutes of counts, and samples or entries.
 MOST_MINUTES, MOST_WAITING = 60, 1000
 MOST_HELD = 20_000
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 500, 8000
-# Bytes of a failed task's message that are kept.
-LARGEST = 2**16
-# RabbitMQ has these among its dead letters: a second copy could be sent a second time.
-DEAD = ("NotRegistered", "Reject")
-# Seconds after which the message of a running task is kept on trial: its worker may have to be killed.
-LONG = 5.0
 # The state of a message that the worker drops without running it. REVOKED is for a run that was terminated.
 DISCARDED = "DISCARDED"
 
 
 @dataclass(frozen=True)
 class Held:
-    """A task that a worker has received and not yet ended, with its message and the name of the beat schedule
-    entry, if any, that it was sent for. The worker has discarded one that `is_refused`, without running it.
+    """A task that a worker has received and not yet ended, with the name of the beat schedule entry, if any,
+    that it was sent for. It has its `message` if the worker has refused it, and nothing else saves it.
     """
 
     task: str
     retries: int
     entry: str
     message: Any = None
-    is_refused: bool = False
 
 
 def cause_named(exception: str, message: str = "") -> dict[str, str]:
     """The cause of an end that has no traceback."""
     return {"exception": exception, "message": message, "traceback": ""}
-
-
-def has_dead_letters() -> bool:
-    """Whether the broker saves the messages that a worker rejects."""
-    return os.environ.get("CELERY_BROKER_URL", "").startswith("amqp")
 
 
 def is_bad(state: str, cause: dict[str, str] | None) -> bool:
@@ -96,18 +83,12 @@ def release() -> tuple[str, str]:
 
 class Tally:
     """The counts, sampled errors and kept messages of one worker's tasks since the last write to Redis.
-    Threads other than the collector's use only `hold`, `unknown`, `keeps_arguments` and `arrivals.receive`.
+    Threads other than the collector's use only `hold`, `unknown` and `arrivals.receive`.
     """
 
     def __init__(self, worker: str, exchange_types: dict[str, str]) -> None:
-        self.exchange_types = exchange_types
         self.worker, (self.release, self.venv) = worker, release()
-        self.always_keeps = os.environ.get("RABBITRY_KEEP_FAILED_ARGUMENTS") == "yes"
-        # The deployment that has this worker's release on trial; None until Redis has said whether one has.
-        self.trial: str | None = None if self.venv else ""
-        # {identifier: field in Redis} of the kept messages whose tasks run, and the fields of ended ones.
-        self.unfinished: dict[str, str] = {}
-        self.finished: set[str] = set()
+        self.kept = Kept(label_of(self.release, self.venv), exchange_types)
         self.runs, self.begun, self.arrivals = WorkerRuns(), Begun(worker), Arrivals()
         self.names: dict[str, str] = {}
         self.unknown_names: set[str] = set()
@@ -115,44 +96,12 @@ class Tally:
         self.held: dict[str, Held] = {}
         self.clear()
 
-    @property
-    def keeps_arguments(self) -> bool:
-        return self.always_keeps or self.trial != ""
-
-    def set_trial(self, value: str) -> None:
-        """Note whether a deployment is testing this worker's release, and if not, drop the messages kept only
-        for such a test. `value`, from Redis, has the tested release's digest, its virtual environment's
-        digest and the deployment's id, separated by tabs.
-        """
-        release, venv, run = [*value.split("\t"), "", ""][:3]
-        self.trial = run if (release, venv) == (self.release, self.venv) else ""
-        if not self.trial:
-            self.messages = {
-                key: kept for key, kept in self.messages.items() if self.always_keeps and key[1] != UNFINISHED
-            }
-
-    def field(self, key: tuple[str, str, str], text: str) -> str:
-        """Return the name of the Redis hash field that stores a task's message `text`; `key` is (task name,
-        exception, task id).
-        """
-        return "\t".join([*key, *filter(None, [self.trial]), str(len(text))])
-
     def note_running(self, requests: list[Any]) -> None:
-        """Record which tasks are running now, from Celery's `requests`. While a deployment tests this
-        release, also keep the messages of long tasks that would be lost if the worker were killed.
-        """
+        """Record which tasks are running now, from Celery's `requests`."""
         named = [(self.names.get(one.name) or self.new_name(one.name), one) for one in requests]
-        self.runs.running, now = [(name, request.time_start) for name, request in named], time.time()
+        self.runs.running = [(name, request.time_start) for name, request in named]
         self.begun.note_running(named)
-        for name, request in named:
-            held = self.held.get(request.id)
-            # With late acknowledgement the broker delivers it again.
-            is_at_risk = self.trial and now - request.time_start > LONG and not request.task.acks_late
-            if is_at_risk and held and held.message and request.id not in self.unfinished:
-                key = (name, UNFINISHED, plain(str(request.id)))
-                self.keep(key, request.time_start, held)
-                if key in self.messages:
-                    self.unfinished[request.id] = self.field(key, self.messages[key][1])
+        self.kept.note_running(self.begun.requests)
 
     def clear(self) -> None:
         """Reset the counts and samples, as after they were written to Redis."""
@@ -166,14 +115,13 @@ class Tally:
         # {entry: its last outcome}, and {entry: (whether it has succeeded, its failures after that)}.
         self.entries: dict[str, dict[str, Any]] = {}
         self.in_a_row: dict[str, tuple[bool, int]] = {}
-        # {(task, exception, identifier): (time, message as JSON)}.
-        self.messages: dict[tuple[str, str, str], tuple[float, str]] = {}
         # The identifiers of revoked tasks that this worker has discarded.
         self.discarded: set[str] = set()
         self.begun.clear()
+        self.kept.clear()
 
     def has_news(self) -> bool:
-        news = self.minutes or self.entries or self.finished or self.discarded
+        news = self.minutes or self.entries or self.kept.ended or self.discarded
         return bool(news or self.begun.starts or self.begun.lost) or self.runs.is_due()
 
     def hold(self, identifier: str, held: Held) -> None:
@@ -212,8 +160,12 @@ class Tally:
         name = self.names.get(task) or self.new_name(task)
         if state in (states.STARTED, states.REJECTED):
             self.begun.count_start(name, identifier, mark, 1 if state == states.STARTED else -1)
+            return
+        arrival = self.arrivals.find(str(identifier), task) if state == states.FAILURE else None
         # Most discarded messages never arrive at the pool, so another message may have had their ID.
-        elif self.arrivals.end(str(identifier)) or state == DISCARDED:
+        if self.arrivals.end(str(identifier)) or state == DISCARDED:
+            if arrival and cause and not is_dead_letter(arrival.task, cause["exception"]):
+                self.keep(name, identifier, cause, arrival.message)
             outcome = DISCARDED if state == states.REVOKED else state
             self.end(task, identifier, retries, outcome, waited, ran, cause, ended)
             if mark:
@@ -227,6 +179,8 @@ class Tally:
                 state, cause = states.RETRY, cause_named("WorkerLostError", "it went back to its queue")
             elif is_redelivered(message) and task.app.conf.get("worker_deduplicate_successful_tasks"):
                 cause = cause_named(DUPLICATE)
+            elif not task.acks_late:
+                self.keep(self.names.get(task.name) or self.new_name(task.name), identifier, cause, message)
             self.end(task.name, identifier, None, state, None, None, cause)
 
     def end(
@@ -258,8 +212,6 @@ class Tally:
         # The pool reports this one, without a run time; a task may pass on that of another task.
         if state == states.FAILURE and ran is None and reason == "WorkerLostError":
             self.begun.lose(name, identifier, PROCESS_KILLED)
-        if identifier in self.unfinished:
-            self.finished.add(self.unfinished.pop(identifier))
         if cause and "traceback" in cause and len(self.samples) < MOST_WAITING:
             self.samples[state, name, self.exception(name, cause)] = {**cause, "time": now, "id": identifier}
         held = self.held.get(identifier)
@@ -268,9 +220,11 @@ class Tally:
             self.held.pop(identifier, None)
             if held.entry:
                 self.end_entry(plain(held.entry), identifier, now, state, cause)
-            has_failed = state == states.FAILURE or held.is_refused
-            if self.keeps_arguments and held.message and has_failed and cause:
-                self.keep((name, self.exception(name, cause), plain(str(identifier))), now, held)
+            if held.message and cause:
+                self.keep(name, identifier, cause, held.message)
+
+    def keep(self, name: str, identifier: str, cause: dict[str, str], message: Any) -> None:
+        self.kept.note_failure(name, self.exception(name, cause), identifier, time.time(), message)
 
     def new_name(self, task: str) -> str:
         return self.names.setdefault(task, plain(task)) if len(self.names) < MOST_TASKS else OTHER
@@ -336,30 +290,6 @@ class Tally:
         self.in_a_row[entry] = (
             (True, 0) if state == states.SUCCESS else (has_succeeded, failures + has_failed)
         )
-
-    def keep(self, key: tuple[str, str, str], now: float, held: Held) -> None:
-        """Keep the unparsed message of the failed or unfinished task `held` for the next write to Redis,
-        under `key`: (task name, exception, task id). Messages that are too large or that RabbitMQ keeps as
-        dead letters are skipped.
-        """
-        message = held.message
-        if key[1] in DEAD and has_dead_letters():
-            return
-        body = message.body.encode() if isinstance(message.body, str) else bytes(message.body)
-        if len(body) > LARGEST or len(self.messages) >= MOST_WAITING:
-            return
-        properties = {name: message.properties.get(name) for name in ("priority", "reply_to")}
-        document = {
-            "body": base64.b64encode(body).decode(),
-            "content_type": message.content_type,
-            "content_encoding": message.content_encoding,
-            "headers": dict(message.headers or {}),
-            "properties": {name: value for name, value in properties.items() if value is not None},
-            "exchange": message.delivery_info.get("exchange") or "",
-            "exchange_type": self.exchange_types.get(message.delivery_info.get("exchange"), "direct"),
-            "routing_key": message.delivery_info.get("routing_key") or "",
-        }
-        self.messages[key] = now, json.dumps(document)
 
     def masked(self, text: str) -> str:
         """Return a text without its secrets; "" if masking fails, which must not hold up the counts."""

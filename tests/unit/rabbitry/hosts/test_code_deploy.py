@@ -102,7 +102,9 @@ def make(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
         monkeypatch.setattr(
             host_lock,
             "mark",
-            lambda _, hosts, state, *__, **___: site.calls.append((state, "", {"hosts": hosts})),
+            lambda _, hosts, state, *__, **___: (
+                site.calls.append((state, "", {"hosts": hosts})) or {"web1": "waiting"}
+            ),
         )
         return site
 

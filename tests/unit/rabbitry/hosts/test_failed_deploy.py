@@ -49,7 +49,10 @@ def screen(environment, site, monkeypatch, capsys):
             site.told["web2"] = told(old, at("2", use(new, run="run-1", failed="KeyError")))
             for number in range(kept_tasks):
                 kept.put_back(
-                    site.redis, kept.Kept("shop.order", "KeyError", str(number), "2", "run-1"), "{}", "1"
+                    site.redis,
+                    kept.Kept("shop.order", "KeyError", str(number), "2", "bbbbbbbb-eeeeeeee"),
+                    "{}",
+                    "1",
                 )
             raise StackError.of(faults)
 
@@ -74,7 +77,7 @@ def test_one_error_has_the_cause_the_commit_what_runs_and_the_command_for_the_fa
         "  release aaaaaaaa (main@11111111) runs on web1, web2",
         "  until the rollback was complete, 3 runs had an error; their tasks are saved",
         "",
-        "hint: ./inv tasks --failed run-1 --again",
+        "hint: ./inv tasks --failed bbbbbbbb-eeeeeeee --again",
         "      #) sends the saved tasks again",
     ]
 

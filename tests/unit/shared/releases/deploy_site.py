@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import nullcontext
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -104,5 +105,6 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     for module in (rollback, deploy):
         monkeypatch.setattr(module, "prove", made.prove)
     monkeypatch.setattr(way_back.WayBack, "_ask", made.ask)
-    monkeypatch.setattr(trial, "_redis", lambda *_: nullcontext(made.redis))
+    monkeypatch.setattr(trial, "open_clients", lambda *_, **__: nullcontext([None]))
+    monkeypatch.setattr(trial, "redis_session", SimpleNamespace(opened=lambda _: nullcontext(made.redis)))
     return made

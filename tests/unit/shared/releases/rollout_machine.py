@@ -43,6 +43,9 @@ class Machine:
         self.ended: list[str] = []
         # {worker: its tasks at each question; the last answer stays}
         self.holds: dict[str, list[list[Task] | None]] = {}
+        # {worker: what its record says at each look}, and the tasks' seconds after which a run hangs.
+        self.runs: dict[str, list[list[Task] | None]] = {}
+        self.usual: dict[str, float] = {}
         self.home.mkdir()
         for pair in (A, B, C):
             self.build(pair)
@@ -80,6 +83,7 @@ class Machine:
 
     def rollout(self, run: str = "1", by: str = "deploy") -> Rollout:
         self.handover = Handover(self.hand, self, self.ledgers, self.records)  # type: ignore[arg-type]
+        self.handover.note = self.folder / "waiting"
         roller = Rolling(self.handover, 5)
         roller.end = lambda service: self.ended.append(service.name)  # type: ignore[method-assign]
         given = Application("", "", "")
@@ -92,6 +96,16 @@ class Machine:
     def tasks(self, service: Service) -> list[Task] | None:
         answers = self.holds.get(service.name, [[]])
         return answers.pop(0) if len(answers) > 1 else answers[0]
+
+    def recorded(self, service: Service) -> list[Task] | None:
+        answers = self.runs.get(service.name, [None])
+        return answers.pop(0) if len(answers) > 1 else answers[0]
+
+    def hangs_after(self) -> dict[str, float]:
+        return self.usual
+
+    def consumes(self, service: Service) -> bool:
+        return not {f"drain {service.name}", f"give back {service.name}"} & {*self.hand.calls}
 
     def cancel(self, service: Service, gives_back: bool = False) -> None:
         self.hand.calls.append(f"{'give back' if gives_back else 'drain'} {service.name}")

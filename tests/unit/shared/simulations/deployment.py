@@ -19,7 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.verdict im
     wanted_runs,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.workers import Run, Runs
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.handover import LONG
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.drain import LONG
 
 TASK = "work"
 # One success in ten takes 3.7 times the mean, the others 0.7 times.

@@ -28,13 +28,11 @@ def worker(monkeypatch):
     module, writer = map(importlib.import_module, ("rabbitry_tally", "rabbitry_record"))
     tally, redis = module.Tally("one@web1", {"tasks": "topic"}), FakeRedis()
 
-    def fail(task="shop.work", exception="KeyError", text="no", identifier="7c1e", body=None):
+    def fail(
+        task="shop.work", exception="KeyError", text="no", identifier="7c1e", body=None, acks_late=False
+    ):
         if body is not None:
-            headers = {"id": identifier, "retries": 3, "eta": "2020", "x-death": [], "compression": "gzip"}
-            message = SimpleNamespace(body=body, headers=headers, properties={"priority": 4})
-            vars(message).update(content_type="application/x-python-serialize", content_encoding="binary")
-            message.delivery_info = {"exchange": "tasks", "routing_key": "math"}
-            tally.hold(identifier, module.Held(task, 3, "", message))
+            tally.arrivals.receive(request(identifier, 1, acks_late, task, body))
         cause = {"exception": exception, "message": text, "traceback": f"Traceback\n{text}"}
         tally.add(task, identifier, 3, "FAILURE", None, 0.25, cause)
 
@@ -46,7 +44,19 @@ def days(worker):
     return by_task(rows_of(record.read(worker.redis, 0, time.time()).days))
 
 
-def request(identifier, seconds, acks_late=False):
-    facts = {"task": SimpleNamespace(acks_late=acks_late), "delivery_info": {"routing_key": "math"}}
-    start = time.time() - seconds
-    return SimpleNamespace(id=identifier, name="shop.work", time_start=start, request_dict={}, **facts)
+class Request(SimpleNamespace):
+    """Unlike its base class it has a hash, and can be referred to weakly."""
+
+    __hash__, __eq__ = object.__hash__, object.__eq__
+
+
+def request(identifier, seconds, acks_late=False, name="shop.work", body=b"x"):
+    """Celery's request for a task that has run for so many seconds."""
+    task = SimpleNamespace(name=name, acks_late=acks_late, acks_on_failure_or_timeout=True)
+    task.Strategy = "celery.worker.strategy:default"
+    headers = {"id": identifier, "retries": 3, "eta": "2020", "x-death": [], "compression": "gzip"}
+    message = SimpleNamespace(body=body, headers=headers, properties={"priority": 4})
+    vars(message).update(content_type="application/x-python-serialize", content_encoding="binary")
+    message.delivery_info = {"exchange": "tasks", "routing_key": "math"}
+    facts = {"task": task, "message": message, "delivery_info": {"routing_key": "math"}}
+    return Request(id=identifier, name=name, time_start=time.time() - seconds, request_dict={}, **facts)

@@ -58,16 +58,17 @@ class Redis(StreamRequestHandler):
     It answers DUMP and PTTL only when all of them have come: a client that waits for each gets nothing.
     """
 
-    NAMES = (b"k\xff", b"lock", b"expired", b"rabbitry:written")
+    NAMES = (b"k\xff", b"lock", b"rabbitry:outcomes:messages", b"expired", b"rabbitry:written")
     ANSWERS: ClassVar = {
         b"PING": b"+PONG",
         b"INFO": b"$45\r\nrole:master\r\n# Keyspace\r\ndb2:keys=4,expires=0",
-        b"SCAN": b"*2\r\n$1\r\n0\r\n*4" + b"".join(b"\r\n$%d\r\n%s" % (len(name), name) for name in NAMES),
+        b"SCAN": b"*2\r\n$1\r\n0\r\n*5" + b"".join(b"\r\n$%d\r\n%s" % (len(name), name) for name in NAMES),
         b"MEMORY": b"-NOPERM this user has no permissions",
         b"TIME": b"*2\r\n$3\r\n100\r\n$4\r\n2000",
         b"DUMP": b"$7\r\n\x00\xfe\r\n\xc3\xa9\xc3",
         b"PTTL k\xff": b":-1",
         b"PTTL lock": b":5000",
+        b"PTTL rabbitry:outcomes:messages": b":5000",
         b"PTTL expired": b":-2",
     }
 
@@ -169,6 +170,7 @@ def test_with_its_key_it_has_all_that_a_new_controller_needs(
     assert not any(secret in on_host for secret in (b"inner", b"precious", b"secrets/redis"))
     kept = open_backup(place, str(tmp_path / "own"))
     assert kept.manifest["inventory"] == "inventory/shop.yml"
+    assert kept.manifest["keys"] == 3, "only an encrypted backup has the saved tasks"
     assert [(one["path"], one["text"]) for one in kept.read(archive.CONTROLLER)["state"]] == [
         ("secrets/redis", "pw")
     ]

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import itertools
-import os
+import math
+import signal
 import time
 from pathlib import Path
 from types import SimpleNamespace
@@ -11,7 +11,8 @@ from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import seal
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import handover
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import drain, handover
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.handover import temporary_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import (
@@ -19,9 +20,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_che
     Task,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
-from tests.unit.shared.releases.rollout_machine import SEAL, A, B, Machine
+from tests.unit.shared.releases.rollout_machine import SEAL, A, B, C, Machine
 
 
 @pytest.fixture
@@ -94,35 +96,165 @@ def test_a_temporary_worker_of_an_interrupted_run_is_removed(machine: Machine) -
     assert machine.steps() == ["start one.temporary", "drain one.temporary", "stop one.temporary"]
 
 
-@pytest.mark.parametrize(("limit", "waited"), [(0, 30), (3600, 3600 - 100 + handover.AFTER_LIMIT)])
-def test_a_task_gets_its_limit_or_the_stop_timeout_and_is_named_when_it_is_killed(
-    machine: Machine, monkeypatch: pytest.MonkeyPatch, limit: int, waited: float
+@pytest.fixture
+def clock(machine: Machine, monkeypatch: pytest.MonkeyPatch) -> SimpleNamespace:
+    """Time that passes only in pauses. It has the `signals` to workers, and the `notes` seen at each pause.
+
+    A worker that was told to exit does so when its record has no task left.
+    """
+    made = SimpleNamespace(now=time.time(), signals=[], notes=[])
+
+    def sleep(seconds: float) -> None:
+        made.now += seconds
+        if (note := machine.folder / "waiting").exists():
+            made.notes += note.read_text().splitlines()
+
+    def wait_while(holds: object, seconds: float, pause: float) -> bool:
+        sleep(seconds)
+        return machine.runs.get("one") != [[]]
+
+    monkeypatch.setattr(drain, "time", SimpleNamespace(time=lambda: made.now, sleep=sleep))
+    monkeypatch.setattr(drain, "wait_while", wait_while)
+    monkeypatch.setattr(handover, "time", drain.time)
+    monkeypatch.setattr(handover, "os", SimpleNamespace(kill=lambda _, number: made.signals.append(number)))
+    return made
+
+
+def test_a_task_without_a_time_limit_is_never_killed_and_the_wait_is_told(machine: Machine, clock) -> None:
+    pid = machine.hand.known["one"].pid
+    machine.holds = {"one": [[export(), Task("9f", "shop.reserved")]] * 1000 + [[]]}
+    machine.rollout().put(B, "workers")
+    assert (clock.signals, machine.handover.killed, machine.holds["one"]) == ([], [], [[]])
+    assert machine.steps()[:4] == ["start one.temporary", "drain one", "give back one", "start one"]
+    what, kill, _, *reminders = dict.fromkeys(clock.notes)
+    assert what == "waiting until `one` has finished the task `shop.export` (7c1e); no time limit applies"
+    assert kill.endswith(f"sudo kill -9 {pid}")
+    assert reminders == [f"still waiting for `one` after {minutes} min" for minutes in (5, 10, 15)]
+    assert not machine.handover.note.exists()
+
+
+@pytest.mark.parametrize(("limit", "option"), [(3600, []), (0, ["--time-limit=3600"])])
+def test_a_task_beyond_its_limit_or_that_of_its_worker_is_killed_and_named(
+    machine: Machine, clock, limit: int, option: list[str]
 ) -> None:
-    now, signals, old = [time.time()], [], machine.hand.known["one"].pid
-    clock = SimpleNamespace(time=lambda: now[-1], monotonic=lambda: now[-1])
-    clock.sleep = lambda seconds: now.append(now[-1] + seconds)
-    monkeypatch.setattr(handover, "time", clock)
-    monkeypatch.setattr(os, "kill", lambda *sent: signals.append(sent))
+    machine.define(
+        "celery_worker", ("one", ["/bin/celery", "worker", "-n", "one@%h", "-Q", "default", *option])
+    )
     machine.holds = {"one": [[export(limit=limit), Task("9f", "shop.reserved")]]}
     machine.rollout().put(B, "workers")
     (killed,) = machine.handover.killed
-    assert signals == [(old, 9)] and waited <= killed.seconds < waited + 3
+    assert clock.signals == [signal.SIGKILL] and 0 <= killed.seconds - (3500 + drain.AFTER_LIMIT) < 3
     assert "was killed with the task `shop.export` (7c1e) after" in killed.fault()["message"]
     assert Release.linked(machine.home) == B
 
 
-def test_a_worker_that_cannot_be_asked_is_covered_and_its_killed_task_is_read_from_the_log(
-    machine: Machine, monkeypatch: pytest.MonkeyPatch
+def test_a_task_beyond_its_limit_does_not_take_one_without_a_limit_with_it(machine: Machine, clock) -> None:
+    late = Task("1", "shop.mail", time.time() - 100, 5)
+    machine.holds = {"one": [[export(), late]] * 200 + [[late]]}
+    machine.rollout().put(B, "workers")
+    assert [killed.tasks for killed in machine.handover.killed] == [[late]]
+
+
+def test_a_countdown_task_that_begins_during_the_wait_is_not_left_to_the_supervisor(
+    machine: Machine, clock
 ) -> None:
-    log = ["Task shop.mail[1] received", "Task shop.mail[1] succeeded in 1s", "Task shop.export[2] received"]
-    log += ["Task shop.mail[3] received", "Task shop.mail[3] returned to its queue"]
-    seconds = itertools.count(step=40)
-    monkeypatch.setattr(machine.hand, "log", lambda *_: log)
-    monkeypatch.setattr(handover, "time", SimpleNamespace(time=time.time, monotonic=lambda: next(seconds)))
-    machine.holds = {"one": [None]}
+    later = Task("2", "shop.export", time.time())
+    machine.holds, machine.runs = {"one": [[export()], [export()], [later]]}, {"one": [[later]] * 100 + [[]]}
+    machine.rollout().put(B, "workers")
+    assert (clock.signals, machine.runs["one"]) == ([signal.SIGTERM], [[]])
+
+
+def test_a_worker_that_cannot_be_asked_is_awaited_by_its_record_also_while_redis_is_away(
+    machine: Machine, clock
+) -> None:
+    machine.holds, machine.runs = {"one": [None]}, {"one": [[export()]] * 50 + [None] * 50 + [[]] * 5}
     machine.rollout().put(B, "workers")
     assert machine.steps()[:2] == ["start one.temporary", "start one"]
-    assert machine.handover.killed[0].tasks == [Task("2", "shop.export")]
+    assert (clock.signals, machine.runs["one"]) == ([signal.SIGTERM], [[]])
+
+
+def test_without_a_record_its_log_says_what_it_runs(machine: Machine, clock, monkeypatch) -> None:
+    log = ["Task shop.mail[1] received", "Task shop.mail[1] succeeded in 1s", "Task shop.export[2] received"]
+    log += ["Task shop.mail[3] received", "Task shop.mail[3] returned to its queue"]
+    monkeypatch.setattr(machine.hand, "log", lambda *_: log)
+    machine.holds, machine.runs = {"one": [None]}, {"one": [None] * 100 + [[]]}
+    machine.rollout().put(B, "workers")
+    assert clock.signals == [signal.SIGTERM] and "finished the task `shop.export` (2);" in clock.notes[0]
+
+
+def test_a_worker_that_hangs_without_a_task_is_killed_after_its_stop_timeout(machine: Machine, clock) -> None:
+    machine.holds, machine.runs = {"one": [None]}, {"one": [[]] * 100}
+    machine.rollout().put(B, "workers")
+    (killed,) = machine.handover.killed
+    assert clock.signals == [signal.SIGTERM, signal.SIGKILL] and 30 < killed.seconds < 33
+
+
+def test_the_successor_of_a_worker_that_the_user_has_killed_finishes_its_tasks_too(
+    machine: Machine, clock, monkeypatch
+) -> None:
+    def cancel(service: Service, gives_back: bool) -> None:
+        if service.name == "one" and not cancelled:
+            machine.hand.set("one", state="running", pid=7, since=time.time() - 5)
+        cancelled.append(service.name)
+
+    cancelled: list[str] = []
+    monkeypatch.setattr(machine, "cancel", cancel)
+    machine.holds = {"one": [[export()]] * 30 + [[]]}
+    machine.rollout().put(B, "workers")
+    assert cancelled.count("one") == 2
+
+
+@pytest.mark.parametrize(("usual", "is_killed"), [(60, True), (3600, False), (math.inf, False)])
+def test_of_a_refused_release_only_the_hanging_runs_are_killed(
+    machine: Machine, clock, usual, is_killed
+) -> None:
+    def lacks(service: str, release: str) -> Lack | None:
+        if (service, release) != ("two", "b"):
+            return None
+        machine.holds["one"] = [[export()]] * 200 + [[]]
+        return Lack("has no port")
+
+    machine.lacks, machine.usual = lacks, {"shop.export": usual}
+    with pytest.raises(DeploymentError, match="was rolled back"):
+        machine.rollout().put(B, "workers")
+    assert [killed.service for killed in machine.handover.killed] == ["one"] * is_killed
+
+
+@pytest.mark.parametrize(("run", "is_killed"), [("1", True), ("2", False)], ids=["by deploy", "by hand"])
+def test_a_rollback_kills_hanging_runs_only_if_deploy_goes_back(
+    machine: Machine, clock, run, is_killed
+) -> None:
+    machine.rollout("1").put(B, "workers")
+    machine.holds, machine.usual = {"one": [[export()]] * 200 + [[]]}, {"shop.export": 60}
+    machine.rollout(run, "rollback").put(A, "workers")
+    assert bool(machine.handover.killed) == is_killed
+
+
+@pytest.mark.parametrize("is_busy", [False, True])
+def test_a_second_deployment_gives_the_temporary_worker_its_release_unless_that_has_long_tasks(
+    machine: Machine, is_busy: bool
+) -> None:
+    machine.holds = {"one": [[export()]]}
+    with pytest.MonkeyPatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(machine, "cancel", Mock(side_effect=KeyboardInterrupt))
+        machine.rollout().put(B, "workers")
+    machine.hand.calls.clear()
+    machine.holds = {"one": [[export()], []], "one.temporary": [[export()]] * is_busy + [[]]}
+    machine.rollout("2").put(C, "workers")
+    renewal = [] if is_busy else ["drain one.temporary", "stop one.temporary", "start one.temporary"]
+    assert machine.steps()[: machine.steps().index("drain one")] == renewal
+
+
+@pytest.mark.parametrize("is_running", [True, False])
+def test_up_leaves_a_running_temporary_worker_to_the_rollout(machine: Machine, is_running: bool) -> None:
+    services = machine.rollout().services("workers")
+    temporary = machine.handover.start_temporary(services[0])
+    if not is_running:
+        machine.hand.stop([temporary])
+    Converge(machine.hand, "celery_worker", False, machine.ledgers, machine.records).describe(
+        services, {}, True
+    )
+    assert machine.handover.has_temporary(services[0]) == is_running
 
 
 def test_an_interrupted_deployment_leaves_the_host_sealed_for_the_next_one(

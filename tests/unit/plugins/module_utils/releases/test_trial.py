@@ -34,7 +34,7 @@ class Stream:
     def __init__(self, machine, monkeypatch):
         self.machine, self.now, self.each = machine, START, lambda: {}
         self.hashes, self.tasks, self.ends = defaultdict(Counter), {"shop.work"}, {}
-        self.workers, self.trial_key = defaultdict(dict), None
+        self.workers = defaultdict(dict)
         self.watched = ""
         clock = SimpleNamespace(time=lambda: self.now, monotonic=lambda: self.now, sleep=self.pause)
         monkeypatch.setattr(trial, "time", clock)
@@ -86,8 +86,6 @@ class Stream:
         return {name: str(value) for name, value in stored.items()}
 
     def call(self, *words):
-        if words[0] == "SET":
-            self.trial_key = words[2]
         return "Traceback\nNameError"
 
     def begun(self, service):
@@ -100,7 +98,7 @@ class Stream:
 
     def deploy(self, pair=B, run="1", smoke_tasks=(), part="workers"):
         rollout = self.machine.rollout(run)
-        self.trial = rollout.trial = Trial(self, smoke_tasks=smoke_tasks, run=run)
+        self.trial = rollout.trial = Trial(self, smoke_tasks=smoke_tasks)
         rollout.put(pair, part)
 
     def refusal(self, *arguments, **options):
@@ -125,7 +123,7 @@ def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream)
         "shop.py:7 in work; in all, 12 of the new release's 12 runs had an error"
     )
     assert error.log == ["Traceback", "NameError"] and "--despite-failures" in error.hint
-    assert stream.machine.starts() == ["one", "one"] and stream.trial_key == "b\tv\t1"
+    assert stream.machine.starts() == ["one", "one"]
     assert History(stream.machine.home).refused[B].failed.endswith("(before: 20 of 1,000) with NameError")
 
 
@@ -280,7 +278,9 @@ def test_a_temporary_worker_is_judged_before_the_old_one_has_ended_its_long_task
     stream.refusal()
     steps = stream.machine.steps()
     assert steps[:2] == ["start one.temporary", "give back one.temporary"]
-    assert steps.index("stop one.temporary") < steps.index("give back one")
+    assert steps[-1] == "stop one.temporary" and "start one" not in steps, (
+        "the old worker goes on undisturbed"
+    )
 
 
 def test_after_the_verdict_all_workers_of_the_bad_release_give_back_and_are_covered(stream):

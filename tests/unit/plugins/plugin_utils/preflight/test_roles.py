@@ -94,22 +94,18 @@ MAILS = {"name": "mails", "queues": ["mails"]}
         ({"celery_app_module": "blog"}, True),
         ({"celery_worker_workers": [WORKER | {"pool": "threads"}, MAILS | {"pool": "threads"}]}, True),
         ({"celery_worker_longest_task": 9}, True),
-        ({"celery_worker_workers": [WORKER, MAILS | {"concurrency": 3}]}, False),
+        ({"celery_worker_workers": [WORKER, MAILS | {"concurrency": 3}]}, True),
         ({"flower_port": 5556}, False),
     ],
 )
-def test_the_workers_of_one_host_take_turns_when_several_may_restart(changed, in_turn):
+def test_the_workers_of_one_host_take_turns_whenever_one_may_restart(changed, in_turn):
     options = OPTIONS | {"celery_worker": ["celery_worker_workers", "celery_worker_longest_task"]}
     two = VALUES | {"celery_worker_workers": [WORKER, MAILS], "celery_worker_app": "shop"}
     before, now = (fingerprint.compose(roles.digest_inputs([one], options)) for one in (two, two | changed))
 
-    def takes_turns(variables, running):
-        work = roles.with_work(before, now, [])
-        return roles.restarts_several_workers(work, before, now, [variables], [running])
-
-    assert takes_turns(two | changed, "celery_worker-shop") == in_turn
-    assert not takes_turns(two | changed, "celery_worker-blog"), "none of its workers runs yet"
-    assert not takes_turns(VALUES, "celery_worker"), "it has one worker"
+    work = roles.with_work(before, now, [])
+    assert roles.restarts_workers(work, ["celery_worker-shop"]) == in_turn
+    assert not roles.restarts_workers(work, ["celery_beat-shop"]), "no worker runs yet"
 
 
 @pytest.mark.parametrize(

@@ -252,22 +252,25 @@ def test_a_queue_behind_overdue_tasks_does_not_excuse_the_test_task(environment,
 
 
 @pytest.mark.parametrize("breaks", ["", "web2"])
-def test_kept_messages_are_dropped_if_the_release_stays_and_else_the_last_hint_sends_them(
+def test_kept_messages_stay_and_after_a_rollback_the_last_hint_sends_those_of_its_release(
     environment, site, breaks
 ):
-    earlier = kept.Kept("shop.work", "KeyError", "1", "2", "run-0")
-    site.failing, site.breaks = [earlier, kept.Kept("shop.work", "KeyError", "2", "2", "run-1")], breaks
+    earlier = kept.Kept("shop.work", "KeyError", "1", "2", "aaaaaaaa-eeeeeeee")
+    site.failing, site.breaks = (
+        [earlier, kept.Kept("shop.work", "KeyError", "2", "2", "bbbbbbbb-eeeeeeee")],
+        breaks,
+    )
     site.commands = {NEW["release"]: ["python manage.py migrate"], OLD["release"]: ["other"]}
     if breaks:
         (fault,) = refused(environment, deploy.deploy)
         *_, commands, last = fault.log
         assert commands.endswith("bbbbbbbb have already run, and are not undone: `python manage.py migrate`")
         assert last.endswith("1 run had an error; its task is saved") and fault.hint.startswith(
-            "./inv tasks --failed run-1 --again "
+            "./inv tasks --failed bbbbbbbb-eeeeeeee --again "
         )
     else:
         deploy.deploy(environment)
-    assert kept.list_messages(site.redis) == (site.failing if breaks else [earlier])
+    assert kept.list_messages(site.redis) == site.failing
 
 
 @pytest.mark.parametrize(

@@ -38,6 +38,9 @@ def site(tmp_path, monkeypatch):
 
         return SimpleNamespace(
             restart_worker=restart_worker,
+            finish_tasks=lambda _, stops: (
+                site.steps.append(f"{'end' if stops else 'wait'} {host.name}") or []
+            ),
             restart=lambda name: site.steps.append(f"start {host.name}"),
             stop=lambda names: site.steps.append(f"stop {host.name}"),
         )
@@ -67,4 +70,19 @@ def test_workers_that_were_stopped_for_a_server_all_start_before_one_is_awaited(
     site.broken = "web1"
     with pytest.raises(StackError, match="on web1 keeps crashing"):
         site.restart("redis")
-    assert site.steps[3:] == ["start web1", "start web1", "start web2", "start web3", "await web1"]
+    assert site.steps[9:] == ["start web1", "start web1", "start web2", "start web3", "await web1"]
+
+
+def test_before_a_server_restarts_long_tasks_are_awaited_everywhere_and_no_worker_is_left_to_its_supervisor(
+    site,
+):
+    site.restart("redis")
+    assert site.steps[:7] == [
+        "wait web1",
+        "wait web2",
+        "wait web3",
+        "end web1",
+        "stop web1",
+        "end web2",
+        "stop web2",
+    ]

@@ -69,7 +69,7 @@ def test_without_kept_arguments_the_variable_is_named(clients):
     fail(clients.redis, "shop.work", "KeyError")
     with pytest.raises(StackError, match="no failed task is saved") as caught:
         tasks.tasks(HERE, failed=True, again=True, yes=True)
-    assert "stack_keep_failed_arguments: true" in caught.value.hint
+    assert "stack_keep_failed_*: false" in caught.value.hint
 
 
 def test_the_chosen_ones_are_sent_after_a_question_and_the_oldest_first(clients, monkeypatch):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import TEMPORARY
+from ansible_collections.rabbitry.stack.plugins.module_utils.layout import TEMPORARY
 
 from rabbitry.commands.diagnosis import status
 from rabbitry.stack.model import Stack
@@ -156,6 +156,13 @@ def test_a_worker_that_root_has_started_is_one_problem_and_not_two():
 def test_the_temporary_worker_of_a_deployment_is_one_of_the_stacks():
     temporary = worker(quiet=1, name=f"default{TEMPORARY}@web1")
     assert not slugs(worker(90, 90), temporary, answer=consumed_by(PORT, 50000))
+
+
+def test_a_worker_without_queues_is_a_finding_unless_its_temporary_worker_has_them():
+    others = consumed_by(50000)
+    finishing, temporary = worker(900) | {"queues": []}, worker(quiet=1, name=f"default{TEMPORARY}@web1")
+    assert slugs(finishing, answer=others) == [UNCONSUMED]
+    assert not slugs(finishing, temporary, answer=others)
 
 
 def test_in_redis_the_clients_that_wait_are_compared_with_the_workers():

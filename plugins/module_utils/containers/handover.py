@@ -1,0 +1,67 @@
+"""Lets a worker's container finish its tasks, while a temporary container consumes its queues."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+from ..layout import TEMPORARY
+from ..releases.drain import Drain, Process
+from ..releases.worker_check import Application, Remote, is_worker, option_value
+from ..services.description import Service
+from .docker_cli import SERVICE, container, run
+
+
+def drain_of(name: str, note: Path, cover: Callable[[], None] | None = None) -> Drain | None:
+    """The Drain of the container `name`; None unless that is a running worker."""
+    found = run(["docker", "container", "inspect", name], failing=True)
+    details = next(iter(json.loads(found or "[]")), None)
+    if not details or (one := container(details)).state != "running":
+        return None
+    config = details["Config"]
+    service = Service(
+        name=one.service, command=tuple(config["Cmd"] or ()), stop_timeout=config.get("StopTimeout") or 10
+    )
+    if not is_worker(service):
+        return None
+    state = ["docker", "inspect", "--format={{.State.Running}} {{.State.StartedAt}}", one.id]
+    process = Process(
+        is_alive=lambda: run(state, failing=True).split() == ["true", one.started],
+        send=lambda number: run(["docker", "kill", f"--signal={number:d}", one.id], failing=True),
+        log=lambda: run(["docker", "logs", "--tail=200", one.id], both=True, failing=True).splitlines(),
+        kill_command=f"docker kill {one.name}",
+    )
+    application = Application(option_value(service, "-A"), "", option_value(service, "--environment-file"))
+    return Drain(
+        service, process, Remote(application, Path(config["WorkingDir"]).parent, one.id), note, cover
+    )
+
+
+def finish(name: str, note: Path) -> list[dict[str, str]]:
+    """Return when the container `name` may be replaced; the list has a warning if it had to be killed."""
+    cover = None if name.endswith(TEMPORARY) else partial(_start_temporary, name)
+    if not (drain := drain_of(name, note, cover)):
+        return []
+    killed = drain.finish(gives_back=True)
+    # After an exception the process goes on, so that no worker is left without its queues.
+    drain.remote.end()
+    return [killed.fault()] if killed else []
+
+
+def remove_temporary(name: str, note: Path) -> list[dict[str, str]]:
+    """Remove the temporary container of the container `name` after its tasks, if there is one."""
+    notes = finish(name + TEMPORARY, note)
+    run(["docker", "stop", name + TEMPORARY], seconds=900, failing=True)
+    return notes
+
+
+def _start_temporary(name: str) -> None:
+    """Start a container as compose would now make `name`. An interrupted run may have left one running."""
+    labels = json.loads(run(["docker", "inspect", "--format={{json .Config.Labels}}", name]))
+    file, env_file = (
+        labels[f"com.docker.compose.project.{key}"] for key in ("config_files", "environment_file")
+    )
+    options = ["--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}", labels[SERVICE]]
+    run(["docker", "compose", "--env-file", env_file, "--file", file, "run", *options], failing=True)

@@ -1,0 +1,40 @@
+"""An outdated worker's container finishes its tasks before compose replaces it."""
+
+from __future__ import annotations
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers import compose_project, handover
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import SERVICE, container
+
+WORKER, OTHER = "stack-worker-default", "stack-worker-mail"
+
+
+def running(service, suffix=""):
+    labels = {SERVICE: service, "com.docker.compose.config-hash": "old"}
+    state = {"Status": "running", "StartedAt": "1"}
+    config = {"Image": "app", "Labels": labels}
+    name = f"/{service}-1{suffix}"
+    return container({"Id": name, "Name": name, "RestartCount": 0, "Config": config, "State": state})
+
+
+@pytest.mark.parametrize(
+    ("names", "expected"),
+    [
+        ([], [f"finish {WORKER}-1", f"up {WORKER}", "up --remove-orphans", f"remove beside {WORKER}-1"]),
+        (["redis-server"], ["up redis-server"]),
+    ],
+)
+def test_only_outdated_workers_finish_and_their_temporary_ones_go_last(
+    tmp_path, monkeypatch, names, expected
+):
+    steps, every = [], [running(WORKER), running(WORKER, ".temporary"), running(OTHER), running("stack-beat")]
+    monkeypatch.setattr(Compose, "containers", lambda _: every)
+    monkeypatch.setattr(Compose, "hashes", lambda _: {WORKER: "new", OTHER: "old", "stack-beat": "new"})
+    monkeypatch.setattr(compose_project, "run", lambda argv, _: steps.append(f"up {argv[-1]}"))
+    monkeypatch.setattr(handover, "finish", lambda name, _: steps.append(f"finish {name}") or [])
+    monkeypatch.setattr(
+        handover, "remove_temporary", lambda name, _: steps.append(f"remove beside {name}") or []
+    )
+    Compose("compose.yaml", str(tmp_path / ".env"), "rabbitry-local").up(names, 60)
+    assert steps == expected
