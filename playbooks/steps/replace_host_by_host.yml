@@ -1,4 +1,4 @@
-# Replaces an application's programs host by host if several hosts run it. Workers accept no more tasks, end their current
+# Replaces an application's programs host by host if its workers run. Workers accept no more tasks, end their current
 # ones, restart, and must consume their queues before the next host follows. If a host fails, the run ends, and the next run
 # continues there. After the first host, a tenth of the hosts is replaced at a time if there are 20 or more.
 - name: Workers, in their turn

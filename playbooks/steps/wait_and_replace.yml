@@ -1,4 +1,4 @@
-# Waits for the services that `site` has started, and replaces those that several hosts run.
+# Waits for the services that `site` has started, and replaces the workers that were running.
 - name: Start
   hosts: "{{ 'rabbitry_stale:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false

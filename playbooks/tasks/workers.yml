@@ -1,4 +1,4 @@
-# Starts the workers without waiting. Where several hosts run the application already, steps/replace_host_by_host.yml does that.
+# Starts the workers without waiting. Where workers run already, steps/replace_host_by_host.yml does that.
 - name: Run the workers of each application
   ansible.builtin.include_role:
     name: rabbitry.stack.celery_worker

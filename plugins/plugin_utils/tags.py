@@ -147,7 +147,7 @@ class Selection:
             needed, why = [role for role in work["left"] if role in missing], "it was never set up there"
         if not needed and work["in_turn"]:
             needed = [role for role in work["left"] if role == APPLICATION]
-            why = "it has changed too, and several workers are replaced in turn together with their release"
+            why = "it has changed too, and running workers are replaced in turn together with their release"
         message = f"`{_tags(needed)}` cannot be left out on host {self.host}: {why}"
         return [Fault(message, f"add `{_tags(needed)}` to your tags, or run without tags")] if needed else []
 

@@ -277,31 +277,30 @@ class Workers:
         }
 
     def finish_alone(self) -> None:
-        """Finish an interrupted deployment: shut down each worker that no longer consumes once it is idle,
-        and then the temporary workers.
+        """Finish an interrupted deployment: shut down each worker that no longer consumes once it is idle.
+        When it is back, its temporary worker ends in the same way: a shutdown could cut its tasks short.
 
         The supervisor starts a worker again, with the release that is in use. It does not a temporary one.
         """
         signal.alarm(ALONE)
-        for name in dict.fromkeys(self.cancelled):
-            while not self._ends_if_idle(name):
-                time.sleep(1)
-        for temporary, name in self.temporary.items():
-            while not self.ask(name, "active_queues"):
-                time.sleep(1)
-            self.app.control.shutdown(destination=[self.node(temporary)])
+        while self.cancelled or self.temporary:
+            # During a long task the broker may be away for a while.
+            with suppress(Exception):
+                self.cancelled = [name for name in dict.fromkeys(self.cancelled) if not self._ends(name)]
+                for temporary, name in list(self.temporary.items()):
+                    if self.ask(name, "active_queues"):
+                        self.cancel(temporary, gives_back=True)
+                        del self.temporary[temporary]
+            time.sleep(1)
 
-    def _ends_if_idle(self, name: str) -> bool:
+    def _ends(self, name: str) -> bool:
         """Shut a worker down that has neither queues nor tasks; returns whether it needs no further look."""
-        # During a long task the broker may be away for a while.
-        with suppress(Exception):
-            if (queues := self.ask(name, "active_queues")) != []:
-                return bool(queues)
-            signal.alarm(ALONE)
-            if self.tasks(name) == []:
-                self.app.control.shutdown(destination=[self.node(name)])
-                return True
-        return False
+        if (queues := self.ask(name, "active_queues")) != []:
+            return bool(queues)
+        signal.alarm(ALONE)
+        if is_idle := self.tasks(name) == []:
+            self.app.control.shutdown(destination=[self.node(name)])
+        return is_idle
 
 
 def _text(value: object) -> str:

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from .. import ledger, seal
 from ..current_run import WAITING
+from ..host import processes
 from ..layout import TEMPORARY
 from ..services import started_with, supervisor
 from ..services.control import Control, State, alive
@@ -84,6 +85,9 @@ class Handover:
         def send(number: int) -> None:
             with suppress(ProcessLookupError):
                 os.kill(pid, number)
+            # A suspended process would not act on it.
+            if processes.is_frozen(pid):
+                processes.thaw(pid)
 
         process = Process(
             lambda: alive(pid),

@@ -147,8 +147,9 @@ class Rolling:
         """
         for service in workers:
             if service.name not in self.covered and self.handover.has_temporary(service):
-                # An interrupted run has left it. If it is busy too, its release serves the queues meanwhile.
-                if long_tasks(self.handover.remote.tasks(temporary_of(service)) or ()):
+                # An interrupted run has left it. If it has long tasks too, its release serves the queues.
+                remote, former = self.handover.remote, temporary_of(service)
+                if long_tasks(remote.tasks(former) or ()) and remote.consumes(former):
                     continue
                 self.handover.remove_temporary(service)
             self.covered.add(service.name)

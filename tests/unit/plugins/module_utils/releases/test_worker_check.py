@@ -160,7 +160,7 @@ def test_a_worker_tells_its_tasks_with_their_limits(remote: Callable[..., Remote
 def test_after_an_interruption_the_program_ends_the_old_worker_and_then_the_temporary_one(
     remote: Callable[..., Remote], tmp_path: Path, is_interrupted: bool
 ) -> None:
-    asking = remote(active_queues=[QUEUES, [], [], QUEUES], active=[[SELLING], []])
+    asking = remote(active_queues=[QUEUES, [], [], [], QUEUES, QUEUES, []], active=[[SELLING], []])
     asking.stands_in(temporary_of(WORKER), WORKER)
     asking.cancel(WORKER)
     if is_interrupted:
@@ -169,7 +169,7 @@ def test_after_an_interruption_the_program_ends_the_old_worker_and_then_the_temp
         asking._process.wait(30)
         asking._process.stdin = None
     asking.end()
-    alone = ["shutdown w", "shutdown w.temporary"] * is_interrupted
+    alone = ["shutdown w", "cancel a", "cancel b", "shutdown w.temporary"] * is_interrupted
     assert (tmp_path / "current/told").read_text().splitlines() == ["cancel a", "cancel b", *alone]
 
 
