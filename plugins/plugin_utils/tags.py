@@ -113,8 +113,8 @@ class Selection:
         chosen = [role for role in changed if role not in self.excluded]
         has_workers = "celery_worker" not in self.excluded
         in_turn = work["in_turn"] and has_workers and any(map(_is_of_application, chosen))
-        # The role celery_app replaces the workers in turn.
-        wanted = {*chosen, *((APPLICATION, "celery_worker") if in_turn else ())}
+        # The role celery_app replaces the workers in turn; if it is left out, with the release in use.
+        wanted = {*chosen, *((APPLICATION, "celery_worker") if in_turn else ())} - {*left}
         here = [role for role in work["roles"] if role in wanted]
         departed = [owner for owner in work["departed"] if _role_of(owner) not in self.excluded]
         untagged = sorted(roles.ALWAYS - {*self.excluded})
@@ -140,15 +140,12 @@ class Selection:
         """Return a fault if the selected parts cannot be applied without others."""
         if self.is_contained:
             return [Fault("a stack in containers is started whole, so tags select no part of it", "./inv up")]
-        needed, why = [], ""
+        needed = []
         if any(role in PROGRAMS for role in work["roles"]):
             missing = {APPLICATION, "rabbitmq", "redis"} - {*map(_role_of, self.ledgers)}
             missing -= {"rabbitmq"} if self.declares else set()
-            needed, why = [role for role in work["left"] if role in missing], "it was never set up there"
-        if not needed and work["in_turn"]:
-            needed = [role for role in work["left"] if role == APPLICATION]
-            why = "it has changed too, and running workers are replaced in turn together with their release"
-        message = f"`{_tags(needed)}` cannot be left out on host {self.host}: {why}"
+            needed = [role for role in work["left"] if role in missing]
+        message = f"`{_tags(needed)}` cannot be left out on host {self.host}: it was never set up there"
         return [Fault(message, f"add `{_tags(needed)}` to your tags, or run without tags")] if needed else []
 
     def warnings(self, work: NarrowedWork) -> list[str]:

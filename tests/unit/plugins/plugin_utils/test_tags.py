@@ -104,8 +104,8 @@ def test_workers_are_refused_before_what_they_need() -> None:
 def test_several_workers_are_still_replaced_in_turn() -> None:
     work, faults, _ = run("workers", digest("variables:celery_worker"), in_turn=True)
     assert (work["roles"], work["in_turn"], faults) == (APPLICATION[:2], True, [])
-    (fault,) = run("workers", digest("application:app"), in_turn=True)[1]
-    assert fault.startswith("`app` cannot be left out")
+    work, faults, _ = run("workers", digest("application:app"), in_turn=True)
+    assert (work["roles"], work["in_turn"], faults) == (["celery_worker"], True, [])
     work, faults, _ = run("app flower", digest("code"), in_turn=True)
     assert (work["roles"], work["in_turn"], faults) == (["celery_app", "flower"], False, [])
 
