@@ -160,6 +160,7 @@ def turns(shop, act):
 
 
 def test_up_and_restart_stop_a_worker_only_when_the_last_one_is_ready(shop):
+    set_up(shop)
     assert turns(shop, lambda: set_up(shop, **TWO)) == ["second"]
     assert turns(shop, lambda: set_up(shop, 1, **TWO)) == IN_TURN
     assert turns(shop, lambda: shop.inv("restart", "worker", seconds=SOON)) == IN_TURN
