@@ -7,11 +7,11 @@ from functools import lru_cache
 from pathlib import Path
 
 from ..health.sections import NewPython, OfferedBroker
+from ..host.new_python import mismatch
 from ..packages import versions
 from ..packages.dpkg import Dpkg
 from ..packages.series_pins import FILE
 from ..version import numbers
-from ..virtualenv.new_python import mismatch
 
 SERVER = versions.WATCHED[0]
 # What apt's choice depends on, below the root.

@@ -1,4 +1,4 @@
-"""The messages of failed and killed tasks, which rabbitry_kept.py of the role celery_app saves in Redis."""
+"""The messages of failed and killed tasks, which the workers save in Redis."""
 
 from __future__ import annotations
 

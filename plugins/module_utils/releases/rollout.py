@@ -9,11 +9,11 @@ from pathlib import Path
 
 from .. import seal
 from ..errors import Fault
+from ..host.new_python import mismatch
 from ..ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
 from ..services.readiness import ServiceFault
-from ..virtualenv.new_python import mismatch
 from . import history, manifest, permissions, restore
 from .error import DeploymentError
 from .handover import temporary_of

@@ -23,12 +23,11 @@ from celery import signals, states
 from celery.bootsteps import StartStopStep
 from celery.exceptions import InvalidTaskError, Reject
 from rabbitry_collector import PROBES, WRITING, Channel, Collector
-from rabbitry_kept import has_dead_letters
 from rabbitry_loader import SENT, records_outcomes
 from rabbitry_patches import switched_off
 from rabbitry_record_format import EXPIRED, NO_TASK, REFUSED, WAS_REVOKED
 from rabbitry_tally import DISCARDED, OTHER, Held, cause_named
-from rabbitry_unfinished import is_redelivered, message_mark
+from rabbitry_unfinished import has_dead_letters, is_redelivered, message_mark
 
 LONGEST_MESSAGE, LONGEST_TRACEBACK = 2000, 12_000
 # The files of Python's library, and of the packages that run a task.

@@ -18,7 +18,6 @@ from typing import Any
 import rabbitry_keys
 import rabbitry_streaks
 from celery import states
-from rabbitry_kept import Kept
 from rabbitry_record_format import (
     DAY,
     ENTRIES,
@@ -44,7 +43,7 @@ from rabbitry_record_format import (
     has_result,
 )
 from rabbitry_tally import DISCARDED, RUNS, WAITS, Tally
-from rabbitry_unfinished import Begun, Run
+from rabbitry_unfinished import Begun, Kept, Run
 
 OUTCOMES = rabbitry_keys.of_project(rabbitry_keys.OUTCOMES, os.environ.get("RABBITRY_RECORDS", ""))
 HISTOGRAMS = {**dict.fromkeys(WAITS, "waits"), **dict.fromkeys(RUNS, "runs")}

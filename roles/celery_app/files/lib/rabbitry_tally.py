@@ -13,7 +13,6 @@ from typing import Any
 
 from celery import states
 from rabbitry_arrivals import Arrivals
-from rabbitry_kept import Kept, is_dead_letter
 from rabbitry_masking import mask_exception_text
 from rabbitry_record_format import (
     BEGAN_EARLIER,
@@ -30,7 +29,7 @@ from rabbitry_record_format import (
 )
 from rabbitry_runs import WorkerRuns
 from rabbitry_streaks import Streak
-from rabbitry_unfinished import Begun, is_redelivered, plain
+from rabbitry_unfinished import Begun, Kept, is_dead_letter, is_redelivered, plain
 
 WAITS, RUNS = ([*(f"{name}<={bound:g}" for bound in BOUNDS), f"{name}>"] for name in ("waits", "runs"))
 # The name for tasks, and for a task's exceptions, beyond these limits.
