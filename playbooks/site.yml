@@ -102,6 +102,20 @@
   ansible.builtin.import_playbook: steps/wait_and_replace.yml
   tags: *with_any_part
 
+# Until here, services may have used a login that the inventory has replaced.
+- name: Removed logins
+  hosts: "{{ 'brokers:&rabbitry_revoking' | rabbitry.stack.known_groups(groups) }}"
+  tags: [rabbitmq]
+  gather_facts: false
+  become: true
+  vars: {rabbitry_inner: true}
+  tasks:
+    - name: Take back the access that is no longer declared
+      ansible.builtin.include_role:
+        name: rabbitry.stack.rabbitmq
+        tasks_from: revoke_access
+        rolespec_validate: false
+
 # This removes the former password, which no program uses any more.
 - name: Settings of Redis
   hosts: "{{ 'rabbitry_redis' | rabbitry.stack.known_groups(groups) }}"

@@ -20,6 +20,12 @@
         tasks_from: declare_objects
         rolespec_validate: false
 
+    - name: Take back the access that is no longer declared
+      ansible.builtin.include_role:
+        name: rabbitry.stack.rabbitmq
+        tasks_from: revoke_access
+        rolespec_validate: false
+
 - name: Topology
   hosts: "{{ 'brokers:!rabbitry_contained' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
@@ -29,6 +35,13 @@
       ansible.builtin.import_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: topology
+      when: "'brokers' in rabbitry_plan.groups"
+
+    - name: Take back the access that is no longer declared
+      ansible.builtin.include_role:
+        name: rabbitry.stack.rabbitmq
+        tasks_from: revoke_access
+        rolespec_validate: false
       when: "'brokers' in rabbitry_plan.groups"
 
 - name: Managed broker

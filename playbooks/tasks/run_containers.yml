@@ -31,6 +31,12 @@
     env_file: "{{ rabbitry_plan.containers.directory }}/.env"
     project: "{{ wiring_project }}"
 
+- name: Take back the access that is no longer declared
+  ansible.builtin.include_role:
+    name: rabbitry.stack.rabbitmq
+    tasks_from: revoke_access
+    rolespec_validate: false
+
 # This removes the former password, which no service uses any more.
 - name: Apply the settings of Redis
   ansible.builtin.include_role:

@@ -72,6 +72,8 @@ class Facts(TreeOptions, total=False):
     digest: str
     url: str
     names: dict[str, list[list[str]]]
+    # The broker's users and permissions that are no longer declared, and not yet deleted.
+    former: dict[str, list[list[str]]]
     # A block in a shell's startup file: the line ends that were put before it.
     glue: str
     # Whether its user has asked for it by `fix`, so that no variable names them.

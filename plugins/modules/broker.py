@@ -4,20 +4,24 @@
 from __future__ import annotations
 
 import json
+import shlex
 import socket
 from pathlib import Path
 from typing import Any
 
 from ..module_utils.arguments.broker import ARGUMENTS
+from ..module_utils.changes import removal
 from ..module_utils.errors import HintedError
 from ..module_utils.layout import SUDO
-from ..module_utils.ledger import Ledger
+from ..module_utils.ledger import Entry, Ledger
 from ..module_utils.module import ansible_module
-from ..module_utils.rabbitmq import definitions, feature_flags, restore, safe_to_stop
+from ..module_utils.rabbitmq import definitions, feature_flags, grants, restore, safe_to_stop
 from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.conversion import Conversion
+from ..module_utils.rabbitmq.definitions import Change
 from ..module_utils.rabbitmq.management_api import ApiError
+from ..module_utils.rabbitmq.objects import Fields
 from ..module_utils.rabbitmq.prune import Pruning
 from ..module_utils.rabbitmq.renewal import Renewal
 
@@ -27,6 +31,8 @@ short_description: Plan or restore the objects of a RabbitMQ, enable its feature
 description:
   - V(compared) changes nothing, and returns the changes that M(rabbitry.stack.definitions) would make. A
     change that the broker cannot make is an entry of the list too, and does not fail this module.
+  - V(revoked) deletes the users and permissions that an earlier run declared and O(definitions) lacks, and
+    closes their connections. Permissions that somebody else may have given to a declared user become notes.
   - V(restored) sends the users with their password hashes, virtual hosts, queues and other objects of
     O(export) that are neither declared nor on the broker. Those that this RabbitMQ refuses become notes.
   - V(features_enabled) enables all stable feature flags, since a RabbitMQ of a later series refuses the data
@@ -38,7 +44,7 @@ options:
   state:
     description: What to do, as described above.
     type: str
-    choices: [compared, restored, features_enabled, safe_to_stop]
+    choices: [compared, revoked, restored, features_enabled, safe_to_stop]
     required: true
   url: {description: URL of the management API on this host., type: str, default: "http://127.0.0.1:15672"}
   username: {description: Declared administrator as whom the module logs in., type: str, required: true}
@@ -47,6 +53,11 @@ options:
     description: Whether undeclared objects are to be deleted; V(restored) then restores nothing.
     type: bool
     default: false
+  left_alone:
+    description: Ledgers of applications on this host that are not declared, and keep their logins.
+    type: list
+    elements: str
+    default: []
   rabbitmqctl: {description: Path of C(rabbitmqctl)., type: path, default: /usr/sbin/rabbitmqctl}
   ledgers:
     description: Directory of the ledgers; a broker in a container has another one than the host.
@@ -112,9 +123,9 @@ def compare(broker: Broker, params: Params, check: bool) -> Result:
         raise
     except BrokerError:
         exported, answers = {}, False
-    undeclared = definitions.surplus(declared, exported)
-    pruning = Pruning(broker, undeclared if params["prune"] else (), exported)
     recorded = Ledger("rabbitmq", Path(params["ledgers"])).find("definitions", "rabbitmq")
+    _, revoked, undeclared = sort_undeclared(params, exported, recorded)
+    pruning = Pruning(broker, undeclared if params["prune"] else (), exported, revoked)
     conversion = Conversion(broker, declared, recorded, exported)
     changes = conversion.without(definitions.compare(declared, exported))
     renewal = Renewal(broker, changes, recorded, exported)
@@ -128,6 +139,44 @@ def compare(broker: Broker, params: Params, check: bool) -> Result:
         renewal.stay,
     )
     return {"changed": False, "answers": answers, "plan": entries}
+
+
+def sort_undeclared(
+    params: Params, exported: Fields, recorded: Entry | None
+) -> tuple[list[Change], list[Change], list[Change]]:
+    """Return (all access that is no longer declared, the part of it to delete, other undeclared objects)."""
+    names, spared = definitions.names(params["definitions"]), grants.logins(params["left_alone"])
+    former = grants.former(names, exported, recorded, params["username"])
+    others = [
+        change for change in definitions.surplus(params["definitions"], exported) if change not in former
+    ]
+    return former, grants.due(former, names, spared), others
+
+
+def revoke(broker: Broker, params: Params, check: bool) -> Result:
+    """Delete the users and permissions that are no longer declared."""
+    try:
+        exported = broker.read(0 if check else params["timeout"])
+    except BrokerError:
+        if check:
+            return {"changed": False, "notes": []}
+        raise
+    ledger = Ledger("rabbitmq", Path(params["ledgers"]))
+    former, revoked, others = sort_undeclared(params, exported, ledger.find("definitions", "rabbitmq"))
+    if not check:
+        Pruning(broker, (), exported, revoked).carry_out()
+        ledger.amend("definitions", "rabbitmq", former=grants.as_names(former, revoked))
+        ledger.save()
+    notes = [
+        about_broker(
+            f"the {change} are not in the inventory; they stay, since somebody may have given them by hand",
+            f"{SUDO}rabbitmqctl clear_permissions -p {shlex.join(change.identity)}   # or declare them",
+        )
+        for change in others
+        if change.kind == "permissions" and not params["prune"]
+    ]
+    remarks = removal("rabbitmq", [str(change) for change in revoked], check)
+    return {"changed": bool(revoked), "notes": notes, "remarks": remarks, "diff": definitions.diff(revoked)}
 
 
 def restore_undeclared(broker: Broker, params: Params, check: bool) -> Result:
@@ -181,6 +230,7 @@ def about_broker(text: str, hint: str) -> dict[str, str]:
 
 STATES = {
     "compared": compare,
+    "revoked": revoke,
     "restored": restore_undeclared,
     "features_enabled": enable_features,
     "safe_to_stop": refuse_unsafe_stop,

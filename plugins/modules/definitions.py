@@ -13,14 +13,14 @@ from ..module_utils.errors import Fault
 from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.phrases import some
-from ..module_utils.rabbitmq import definitions
+from ..module_utils.rabbitmq import definitions, grants
 from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.conversion import Conversion
-from ..module_utils.rabbitmq.definitions import surplus, undeclared
+from ..module_utils.rabbitmq.definitions import surplus
 from ..module_utils.rabbitmq.objects import Fields, document
 from ..module_utils.rabbitmq.plugins import Plugins, added_plugins
-from ..module_utils.rabbitmq.prune import RULES, Pruning, unlisted
+from ..module_utils.rabbitmq.prune import Pruning, unlisted
 from ..module_utils.rabbitmq.renewal import Renewal
 from ..module_utils.rabbitmq.without_login import BrokerWithoutLogin, needs_administrator
 
@@ -30,8 +30,9 @@ short_description: Declare users, vhosts, queues and other objects of a RabbitMQ
 description:
   - Compares the declared users, virtual hosts, permissions, exchanges, queues, bindings and policies with
     those of a running broker in one call, and sends only the differences.
-  - Undeclared objects are reported and kept; users, and objects that the last run declared, with a warning.
-    Only an undeclared C(guest) is deleted.
+  - Undeclared objects are reported and kept; other people's users, and objects that the last run declared,
+    with a warning. Only an undeclared C(guest) is deleted.
+  - The connections of a user who loses a right are closed.
   - With O(prune) undeclared objects are deleted. Those that hold messages or are in use are kept, with a
     warning.
   - A queue that an earlier run declared with other arguments is replaced if it is empty and only Celery
@@ -59,10 +60,15 @@ options:
     required: true
   prune: {description: Whether to delete undeclared objects., type: bool, default: false}
   remove_unlisted:
-    description: Whether to delete the permissions, policies and parameters that the last run declared and
-      this one does not, unless their user or virtual host is undeclared too.
+    description: Whether to delete the users, permissions, policies and parameters that an earlier run
+      declared and this one does not. Policies and parameters stay with a virtual host that is undeclared too.
     type: bool
     default: false
+  left_alone:
+    description: Ledgers of applications on this host that are not declared, and keep their logins.
+    type: list
+    elements: str
+    default: []
   nodes:
     description: Without O(username), the nodes that must be in the cluster from the second run on.
     type: list
@@ -116,8 +122,8 @@ kept:
   elements: str
   returned: success
 unlisted:
-  description: Objects that the last run declared and that stay. With O(remove_unlisted) no users, but also
-    other undeclared objects that no client has made.
+  description: Objects that the last run declared and that stay, except users and permissions. With
+    O(remove_unlisted) also other undeclared objects that no client has made.
   type: list
   elements: str
   returned: success
@@ -131,6 +137,8 @@ digest: {description: Checksum of the declared objects as the broker has them., 
 
 # Seconds to wait for the management API before its plugin is assumed to be disabled.
 PATIENCE = 20
+# They hold no data and no client makes them.
+RULES = ("policies", "parameters")
 
 
 def run(module: AnsibleModule) -> dict[str, Any]:
@@ -159,7 +167,7 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         exported = broker.read(params["timeout"])
         other_changes += [] if changes else ["messages of converted queues"]
     pruning, staying = deletions(broker, module, ledger, exported)
-    pruning.carry_out(document(declared))
+    pruning.carry_out()
     if renewal.changes:
         renewal.carry_out(document(declared))
     if changes or renewal.has_messages_aside:
@@ -171,12 +179,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             version, first = exported.get("rabbitmq_version", ""), remaining[0]
             message = f"RabbitMQ {version} accepted the definitions, but did not change the {first}"
             raise BrokerError(f"{message}: it has {first.before} instead of {first.after}")
-    digest = record(ledger, params["url"], declared, exported)
-    return {
-        **outcome(declared, exported, changes, other_changes, pruning),
-        "unlisted": staying,
-        "digest": digest,
-    }
+    result = outcome(module, ledger, exported, changes, other_changes, pruning)
+    return {**result, "unlisted": staying, "digest": record(module, ledger, exported, pruning.changes)}
 
 
 def broker_of(module: AnsibleModule) -> Broker:
@@ -196,20 +200,28 @@ def deletions(
     them. Raises BrokerError.
     """
     params = module.params
-    spare = surplus(params["definitions"], exported)
+    names, spared = definitions.names(params["definitions"]), grants.logins(params["left_alone"])
+    spare = grants.due(surplus(params["definitions"], exported), names, spared)
     if params["prune"] and spare and not params["username"]:
         raise needs_administrator(f"`rabbitmq_prune` for the {spare[0]}")
     if params["prune"]:
         return Pruning(broker, spare, exported), []
-    former = unlisted(spare, ledger.find("definitions", "rabbitmq"))
+    known = ledger.find("definitions", "rabbitmq")
+    former = [change for change in unlisted(spare, known) if change.kind not in grants.ACCESS]
     if not params["remove_unlisted"]:
-        # The warning names only the first few.
-        logins_first = sorted(former, key=lambda change: change.kind not in ("users", "permissions"))
-        return Pruning(broker, (), exported), [str(change) for change in logins_first]
+        return Pruning(broker, (), exported), [str(change) for change in former]
     rules = [change for change in former if change.kind in RULES]
-    staying = [change for change in spare if change.kind in (*RULES, "vhosts") or change in former]
-    names = [str(change) for change in staying if change not in rules and change.kind != "users"]
-    return Pruning(broker, (), exported, rules), names
+    rules += grants.due(former_grants(module, ledger, exported), names, spared)
+    named = (*RULES, "permissions", "topic_permissions", "vhosts")
+    staying = [change for change in spare if change.kind in named or change in former]
+    return Pruning(broker, (), exported, rules), [str(change) for change in staying if change not in rules]
+
+
+def former_grants(module: AnsibleModule, ledger: Ledger, exported: Fields) -> list[definitions.Change]:
+    """The users and permissions of earlier runs that the broker has, although they are no longer declared."""
+    params = module.params
+    names, known = definitions.names(params["definitions"]), ledger.find("definitions", "rabbitmq")
+    return grants.former(names, exported, known, params["username"])
 
 
 def predict(
@@ -232,7 +244,7 @@ def predict(
         exported = {}
     changes, _, _ = refuse(broker, module.params, ledger, exported)
     pruning, staying = deletions(broker, module, ledger, exported)
-    return {**outcome(declared, exported, changes, other_changes, pruning), "unlisted": staying}
+    return {**outcome(module, ledger, exported, changes, other_changes, pruning), "unlisted": staying}
 
 
 def refuse(
@@ -278,18 +290,21 @@ def read(broker: Broker, params: dict[str, Any], plugins: Plugins) -> tuple[Fiel
 
 
 def outcome(
-    declared: Fields,
+    module: AnsibleModule,
+    ledger: Ledger,
     exported: Fields,
     changes: list[definitions.Change],
     other_changes: list[str],
     pruning: Pruning,
 ) -> dict[str, Any]:
     """Build the module's result, for check mode and real runs alike: the changes with their diff, and the
-    objects that RabbitMQ has (`exported`) although they are not `declared`.
+    objects that RabbitMQ has (`exported`) although they are not declared.
     """
     changes = pruning.changes + changes
-    deleted = [str(change) for change in pruning.changes]
-    remaining = [name for name in undeclared(definitions.names(declared), exported) if name not in deleted]
+    ours = [*pruning.changes, *former_grants(module, ledger, exported)]
+    remaining = [
+        str(change) for change in surplus(module.params["definitions"], exported) if change not in ours
+    ]
     return {
         "changed": bool(changes or other_changes),
         "changes": other_changes + [str(change) for change in changes],
@@ -299,11 +314,15 @@ def outcome(
     }
 
 
-def record(ledger: Ledger, url: str, declared: Fields, exported: Fields) -> str:
-    """Record the declared objects, as the broker has them now, in the ledger; returns their digest."""
-    names = definitions.names(declared)
+def record(module: AnsibleModule, ledger: Ledger, exported: Fields, deleted: list[definitions.Change]) -> str:
+    """Record the declared objects, as the broker has them now, in the ledger; returns their digest. Access
+    that is no longer declared stays in the ledger until it is `deleted`.
+    """
+    params = module.params
+    names = definitions.names(params["definitions"])
     digest = definitions.digest(exported, names)
-    ledger.record("definitions", "rabbitmq", url=url, digest=digest, names=names)
+    former = grants.as_names(former_grants(module, ledger, exported), deleted)
+    ledger.record("definitions", "rabbitmq", url=params["url"], digest=digest, names=names, former=former)
     ledger.save()
     return digest
 

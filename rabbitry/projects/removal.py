@@ -169,13 +169,11 @@ def _delete_in_servers(environment: Environment, stack: Stack, own: Owner) -> di
 
 
 def _add_permissions(used: Uses, stack: Stack, own: Owner, permissions: Iterable[Mapping[str, str]]) -> None:
-    """Note who else has rights on the project's virtual host, and where else its user has rights."""
+    """Note who else has rights on the project's virtual host."""
     of_stack = {stack.accounts[name].username for name in ("admin", "monitor")}
     for vhost, user in ((permission["vhost"], permission["user"]) for permission in permissions):
         if vhost == own.vhost and user not in {own.user, *of_stack}:
             used.add(f"user {user}", [Part(VHOST, vhost)])
-        elif user == own.user and vhost != own.vhost:
-            used.add(f"virtual host {vhost}", [Part(USER, user)])
 
 
 def _request(clients: Clients, method: str, path: str) -> Any:

@@ -144,6 +144,24 @@ def test_a_shovel_brings_its_plugin_without_a_restart(stack: Stack) -> None:
     assert stack.running() == stack.pids
 
 
+def test_removed_access_is_taken_back_and_other_logins_stay(stack: Stack) -> None:
+    stack.api("PUT", "/api/users/eve", {"password": "by hand", "tags": ""})
+    stack.declare(stack_users=[{"name": "shop"}])
+    assert {what for action, what in stack.plan() if action == "remove"} == {
+        "user `o'brien @x/y`",
+        "permissions of user `shop` on vhost `reports`",
+        "topic permissions of user `shop` for exchange `logs` on vhost `reports`",
+    }
+    assert "would remove permissions of user `shop`" in stack.checkout.inv("up", "--check", check=False).text
+    stack.checkout.inv("up", seconds=300)
+    assert stack.plan() == [("leave", "user `eve`")]
+    assert json.loads(stack.api("GET", "/api/users/shop/permissions")) == []
+    stack.api("DELETE", "/api/users/eve")
+    stack.declare()
+    stack.checkout.inv("topology")
+    assert stack.running() == stack.pids
+
+
 def test_what_was_made_by_hand_is_told_and_goes_only_when_asked(stack: Stack) -> None:
     stack.declare()
     stack.api("PUT", "/api/queues/reports/idle", {"durable": True})

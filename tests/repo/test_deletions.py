@@ -37,7 +37,7 @@ EXCEPTIONS = {
     "it goes by an entry of the ledger, or keeps there what it replaces": """
         files.py link write
         placement/place.py absent
-        rabbitmq/broker.py delete send
+        rabbitmq/broker.py close_connection delete send
         rabbitmq/prune.py carry_out
         redis/settings.py _set_users
         services/power_cut.py _finish_first_start
@@ -153,7 +153,7 @@ EXCEPTIONS = {
     "the user has asked for exactly this": """
         backup/folder.py _prepare_database unpack
         rabbitmq/cluster.py recover_single_node
-        rabbitmq/conversion.py _admit_clients _close_clients _convert _move_back
+        rabbitmq/conversion.py _admit_clients _convert _move_back
         rabbitmq/renewal.py _delete_when_empty carry_out end
         rabbitry/backup/controller_files.py unpack
         rabbitry/commands/diagnosis/tasks.py empty_queue

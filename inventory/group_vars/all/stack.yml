@@ -118,7 +118,8 @@ stack_policies: []
 stack_operator_policies: []
 # RabbitMQ parameters, such as shovels and federation upstreams.
 stack_parameters: []
-# Whether RabbitMQ objects that are not in the inventory are deleted. A queue with messages or consumers stays, with a warning.
+# Whether RabbitMQ objects that are not in the inventory are deleted. A queue with messages or consumers stays. Users and
+# permissions that you remove go without it.
 stack_prune: false
 
 ## Packages of RabbitMQ

@@ -12,6 +12,7 @@ ARGUMENTS: Spec = {
     'definitions': {'type': 'dict', 'required': True},
     'prune': {'type': 'bool', 'default': False},
     'remove_unlisted': {'type': 'bool', 'default': False},
+    'left_alone': {'type': 'list', 'elements': 'str', 'default': []},
     'nodes': {'type': 'list', 'elements': 'str', 'default': []},
     'document': {'type': 'path'},
     'rabbitmqctl': {'type': 'path', 'default': '/usr/sbin/rabbitmqctl'},

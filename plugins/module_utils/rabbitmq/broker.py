@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import PurePath
 from typing import Any
 from urllib.parse import quote
@@ -17,6 +17,8 @@ from .objects import LIMITS, Fields, Identity
 
 LOG_LINES = 30
 NODES = "/api/nodes?columns=name,running"
+# Without statistics the API lists a connection at once.
+CONNECTIONS = "/api/connections?disable_stats=true"
 # What a tool prints when its connection timed out although the node runs, and how often it is then started.
 BUSY, TOOL_ATTEMPTS = "up, 'rabbit' application running", 3
 
@@ -112,6 +114,29 @@ class Broker:
                 # A document can add limits to a user, but not remove any.
                 for limit in change.before["limits"].keys() - change.after["limits"].keys():
                     self.delete(f"/api/user-limits/{name}/{limit}")
+        self.disconnect(changes)
+
+    def disconnect(self, changes: Iterable[Change]) -> None:
+        """Close the connections from which the ``changes``, which are made, have taken a right. RabbitMQ
+        checks the rights of a consumer only when it begins.
+        """
+        losers = {change.identity[:2] for change in changes if _takes_rights(change)}
+        for client in self.connections() if losers else ():
+            if losers & {(client["user"],), (client["vhost"], client["user"])}:
+                try:
+                    self.close_connection(client["name"])
+                except BrokerError:
+                    # It may have ended by itself.
+                    if client["name"] in [other["name"] for other in self.connections()]:
+                        raise
+
+    def connections(self) -> list[Fields]:
+        """Return the open connections of all nodes, each with `name`, `user` and `vhost`."""
+        return list(self.get(CONNECTIONS))
+
+    def close_connection(self, connection: str) -> None:
+        """Close the connection with this name. Raises BrokerError."""
+        self.delete(f"/api/connections/{quote(connection, safe='')}?disable_stats=true")
 
     def refuse_conflicts(
         self, changes: list[Change], exported: Fields, stay: Mapping[Identity, str] | None = None
@@ -202,6 +227,23 @@ class Broker:
         is_about_rights = isinstance(error, ManagementError) and error.status in (401, 403)
         hint = f"{SUDO}rabbitmqctl list_users" if is_about_rights else f"{SUDO}rabbitmq-diagnostics log_tail"
         return BrokerError(" ".join(message.split()), hint)
+
+
+def _takes_rights(change: Change) -> bool:
+    """Whether a change may forbid a user something. Of two patterns, only those for all and for nothing can
+    be compared.
+    """
+    before, after = change.before, change.after
+    if change.kind == "users":
+        return before is not None and (after is None or not {*before["tags"]} <= {*after["tags"]})
+    if change.kind == "topic_permissions":
+        # Without one, a user may use every routing key.
+        before = before or {"write": ".*", "read": ".*"}
+    elif change.kind != "permissions" or before is None:
+        return False
+    return after is None or any(
+        before[right] not in (after[right], "", "^$") and after[right] != ".*" for right in after
+    )
 
 
 def binding_paths(broker: Broker, binding: Identity) -> list[str]:

@@ -22,8 +22,6 @@ from .objects import CONVERTING, LIMITS, TICK_QUEUE, Fields, document, identity,
 from .queue_totals import lengths
 from .renewal import PAUSE, PRIORITY, declared_queues, with_other_consumers
 
-# Without statistics the API lists a connection at once.
-CONNECTIONS = "/api/connections?disable_stats=true"
 LIMIT = "max-connections"
 # Seconds: for each answer of the broker, and for clients to give back the messages that they hold.
 PATIENCE = 30.0
@@ -187,14 +185,14 @@ class Conversion:
             for name in names:
                 # It may have ended by itself.
                 with suppress(BrokerError):
-                    self._broker.delete(f"/api/connections/{quote(name, safe='')}?disable_stats=true")
+                    self._broker.close_connection(name)
             time.sleep(PAUSE)
         raise BrokerError(f"the connection `{names[0]}` cannot be closed")
 
     def _clients(self, vhost: str, own: amqp.Connection) -> list[str]:
         return [
             client["name"]
-            for client in self._broker.get(CONNECTIONS)
+            for client in self._broker.connections()
             if client["vhost"] == vhost
             and not (client["user"] == self._broker.username and f":{own.port} ->" in client["name"])
         ]

@@ -8,8 +8,8 @@ from typing import Any
 
 from ..ledger import ROOT, Entry, LedgerError, load_all
 from ..ledger_entry import Difference
-from ..phrases import UNREADABLE
-from . import definitions, plugins
+from ..phrases import UNREADABLE, some
+from . import definitions, grants, plugins
 from .management_api import ApiError, Management
 
 # The broker is on this machine, so a slower answer means that something is wrong.
@@ -43,6 +43,10 @@ def drift(
                     why = "the broker's definitions differ from the declared ones"
                 elif definitions.has_replaced_bindings(entry["names"], exported):
                     why = "the broker has outdated bindings for countdown tasks"
+                elif former := grants.former(entry["names"], exported, entry, broker["username"]):
+                    # Preflight decides about an application that is still installed.
+                    due = [str(change) for change in grants.due(former, entry["names"], grants.logins(None))]
+                    why = f"the broker still has the removed {some(due)}" if due else ""
         except ApiError as error:
             why = f"the broker's {entry['kind']} {UNREADABLE}: {error}"
         if why:

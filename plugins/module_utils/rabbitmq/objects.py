@@ -50,6 +50,12 @@ def salt_for(user: str) -> bytes:
     return hashlib.sha256(b"rabbitry\0" + user.encode()).digest()[:SALT_BYTES]
 
 
+def has_own_salt(user: str, stored_hash: str) -> bool:
+    """Tell whether Rabbitry has set the user's password: RabbitMQ itself draws a random salt."""
+    # Five characters of base64 have 30 of the salt's 32 bits, and none of the digest.
+    return stored_hash[:5] == base64.b64encode(salt_for(user)).decode()[:5]
+
+
 def password_matches(stored_hash: str, password: str, algorithm: str = HASHING) -> bool:
     """Tell whether ``stored_hash`` was made from ``password``, by hashing it again with the stored salt."""
     if algorithm not in DIGESTS or not stored_hash:

@@ -10,14 +10,12 @@ from urllib.parse import quote
 from ..ledger import Entry
 from .broker import Broker, binding_paths
 from .definitions import Change
-from .objects import OPERATOR, Fields, Identity
+from .objects import OPERATOR, Fields, Identity, identity
 from .queue_totals import COUNT_AGE, queues
 
 BINDINGS = "/api/bindings"
 CONSUMERS = "/api/consumers"
 CONNECTIONS = "/api/connections"
-# They hold no data and no client makes them.
-RULES = ("permissions", "topic_permissions", "policies", "parameters")
 
 
 def unlisted(spare: Iterable[Change], known: Entry | None) -> list[Change]:
@@ -38,6 +36,7 @@ class Pruning:
         self, broker: Broker, spare: Iterable[Change], exported: Fields, rules: Iterable[Change] = ()
     ) -> None:
         self._broker = broker
+        self._topic_permissions = exported.get("topic_permissions") or []
         spare = list(spare)
         # The API shows the contents of a virtual host only to users with permissions on it.
         visible_vhosts = {
@@ -85,21 +84,20 @@ class Pruning:
             self.kept.append(f"{exchange}, which is bound to the {kind.removesuffix('s')} `{name}`")
         self.changes[first : first + len(unused) + len(waiting)] = unused
 
-    def carry_out(self, declared: dict[str, list[Fields]]) -> None:
-        """Delete the objects in ``self.changes``; ``declared`` is the document of declared definitions."""
-        for change in self.changes:
-            for path in self._paths(change):
-                self._broker.delete(path)
-            if change.kind == "topic_permissions":
-                # The API deletes all topic permissions of a user in the vhost: restore the declared ones.
-                vhost, user, _ = change.identity
-                permissions = declared["topic_permissions"]
-                remaining = [
-                    permission
-                    for permission in permissions
-                    if (permission["vhost"], permission["user"]) == (vhost, user)
-                ]
-                self._broker.load({"topic_permissions": remaining} if remaining else {})
+    def carry_out(self) -> None:
+        """Delete the objects in ``self.changes``, and close the connections that lose a right by that."""
+        for path in dict.fromkeys(path for change in self.changes for path in self._paths(change)):
+            self._broker.delete(path)
+        # The API deletes all topic permissions of a user in the vhost: restore the others.
+        deleted = {change.identity for change in self.changes if change.kind == "topic_permissions"}
+        others = [
+            permission
+            for permission in self._topic_permissions
+            if (key := identity("topic_permissions", permission)) not in deleted
+            and key[:2] in {one[:2] for one in deleted}
+        ]
+        self._broker.load({"topic_permissions": others} if others else {})
+        self._broker.disconnect(self.changes)
 
     def _counted_queues(self, undeclared: set[Identity]) -> list[Fields]:
         """Return all queues with their message counts. If a quorum queue or stream is among the

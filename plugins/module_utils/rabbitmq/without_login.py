@@ -101,6 +101,17 @@ class BrokerWithoutLogin(Broker):
             file.flush()
             self.import_document(file.name)
 
+    def connections(self) -> list[Fields]:
+        """Return the open connections of all nodes; the name of each is its Erlang process."""
+        # As JSON, a process has a form that `close_connection` does not take.
+        listed = self.tool("rabbitmqctl", "--quiet", "list_connections", "pid", "user", "vhost")
+        rows = re.findall(r"(?m)^(<.*>)\t(.*)\t(.*)$", listed)
+        return [{"name": name, "user": user, "vhost": vhost} for name, user, vhost in rows]
+
+    def close_connection(self, connection: str) -> None:
+        """Close the connection with this name. Raises BrokerError."""
+        self._ctl("close_connection", connection, "its user's rights have changed")
+
     def _request(self, method: str, path: str, body: Any = None) -> Any:
         kind, *names = map(unquote, path.split("/")[2:])
         if method == "DELETE" and kind in DELETIONS:

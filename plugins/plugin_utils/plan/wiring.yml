@@ -27,7 +27,7 @@ rabbitmq_package_source: "{{ stack_rabbitmq_source }}"
 rabbitmq_distribution_bind: "{{ rabbitry_plan.ports.rabbitmq_distribution_bind }}"
 rabbitmq_metrics_bind: "{{ rabbitry_plan.ports.rabbitmq_metrics_bind }}"
 rabbitmq_anonymous_login: "{{ rabbitry_plan.ports.rabbitmq_anonymous_login }}"
-# A stack reports what was taken out of its inventory, and deletes it only with `stack_prune`.
+# A stack deletes policies and parameters only with `stack_prune`, and logins at the end of its run.
 rabbitmq_remove_unlisted: "{{ stack_prune }}"
 
 # The role redis.

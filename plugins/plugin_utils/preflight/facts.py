@@ -49,6 +49,8 @@ class Work(TypedDict):
     departed: list[str]
     left_alone: list[str]
     undeclared: list[str]
+    revokes: bool
+    """Whether the run may leave logins in the host's RabbitMQ that are no longer declared."""
     in_turn: bool
     member: bool
     newer: list[dict[str, str]]

@@ -268,6 +268,7 @@ class ProbedHost:
             "departed": departed,
             "left_alone": self._left_alone,
             "undeclared": facts["undeclared"],
+            "revokes": "rabbitmq" in {*facts["ours"]} - {*departed} and bool("rabbitmq" in here or departed),
             "in_turn": in_turn and APPLICATION in here,
             "member": cluster_nodes.runs_cluster_node(
                 facts["listeners"], target.host, target.groups.get("brokers", [])

@@ -65,6 +65,7 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
         # Its applications need no package but Python's venv, so they need not wait for those of the servers.
         "rabbitry_python": has_servers and "celery_app" in roles and not has_packages and not has_uv,
         "rabbitry_departing": is_stale and host["departed"],
+        "rabbitry_revoking": is_stale and host["revokes"],
         "rabbitry_declaring": is_stale and plan["broker"]["is_managed"] and "workers" in groups,
         "rabbitry_commands": is_stale and any(app["release_commands"] for app in plan["apps"]),
         "rabbitry_watching": is_stale and (watch or plan["monitoring"]["enabled"]),

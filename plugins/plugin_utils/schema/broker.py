@@ -157,6 +157,6 @@ OBJECTS = {
     "stack_prune": Setting(
         "whether RabbitMQ objects that are not in the inventory are deleted",
         False,
-        more="A queue with messages or consumers stays, with a warning.",
+        more="A queue with messages or consumers stays. Users and permissions that you remove go without it.",
     ),
 }

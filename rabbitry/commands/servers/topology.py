@@ -91,8 +91,8 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     """Show how RabbitMQ's objects differ from the inventory, and apply the differences.
 
     The exit code is 1 when RabbitMQ cannot change one of the objects, or when policies or bindings lose or
-    double tasks afterwards. StackError for changes that need `up`: a missing broker, or the password of an
-    account that the stack's own services use.
+    double tasks afterwards. StackError for changes that need `up`: a missing broker, or the password or
+    removal of an account that the stack's own services use.
 
     --plan, -p: only show how the broker differs from the inventory
     --json, -j: print the differences as JSON
@@ -213,6 +213,15 @@ def _refuse(environment: Environment, plans: Sequence[Plan]) -> None:
             for plan in plans
             for entry in plan.work
             if entry.what in ours and entry.before and "password" in entry.before
+        ]
+        needed = ours | {
+            f"permissions of user `{app.account.username}` on vhost `{app.vhost}`" for app in stack.apps
+        }
+        faults += [
+            Fault(f"the stack's services still need the {entry.what} on {plan.host}", up)
+            for plan in plans
+            for entry in plan.work
+            if entry.action == "remove" and entry.what in needed
         ]
         consumed = {
             f"queue `{queue}` on vhost `{app.vhost}`"

@@ -33,8 +33,8 @@ rabbitmq_operator_policies: []
 # Runtime parameters, such as shovels and federation upstreams, each with `vhost`, `component`, `name` and `value`.
 rabbitmq_parameters: []
 
-# Whether a permission, policy or parameter is deleted when you take it out of these lists. A stack deletes it only with
-# `stack_prune`.
+# Whether a user, permission, policy or parameter is deleted when you take it out of these lists. A stack always deletes the first
+# two.
 rabbitmq_remove_unlisted: true
 
 # Whether all unlisted objects are deleted. A queue with messages or consumers stays, as does a virtual host with such a queue or

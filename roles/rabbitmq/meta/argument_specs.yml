@@ -132,7 +132,7 @@ argument_specs:
         elements: dict
         default: []
       rabbitmq_remove_unlisted:
-        description: Whether a permission, policy or parameter is deleted when you take it out of these lists. A stack deletes it only with `stack_prune`.
+        description: Whether a user, permission, policy or parameter is deleted when you take it out of these lists. A stack always deletes the first two.
         type: bool
         default: true
       rabbitmq_prune:

@@ -9,6 +9,7 @@
     definitions: "{{ __rabbitmq_definitions }}"
     prune: "{{ rabbitmq_prune }}"
     remove_unlisted: "{{ rabbitmq_remove_unlisted }}"
+    left_alone: "{{ __rabbitmq_left_alone }}"
     nodes: "{{ rabbitmq_cluster_nodes }}"
     document: "{{ __rabbitmq_definitions_file }}"
     rabbitmqctl: "{{ rabbitmq_ctl or __rabbitmq_ctl }}"

@@ -10,6 +10,7 @@
     username: "{{ rabbitmq_admin_user }}"
     definitions: "{{ __rabbitmq_definitions }}"
     prune: "{{ rabbitmq_prune }}"
+    left_alone: "{{ __rabbitmq_left_alone }}"
     rabbitmqctl: "{{ rabbitmq_ctl or __rabbitmq_ctl }}"
     ledgers: "{{ rabbitmq_ledger_dir or omit }}"
   register: rabbitmq_plan

@@ -23,6 +23,8 @@ __rabbitmq_host: "{{ (rabbitmq_reach or rabbitmq_bind) | rabbitry.stack.connect_
 __rabbitmq_ports: "{{ rabbitmq_port | rabbitry.stack.server_ports(rabbitmq_tls_port, tls_only=rabbitmq_tls | bool) }}"
 __rabbitmq_management_ports: "{{ rabbitmq_management_port | rabbitry.stack.server_ports(rabbitmq_management_tls_port, tls_only=rabbitmq_tls | bool) }}"
 __rabbitmq_api_url: "{{ 'https' if rabbitmq_tls | bool else 'http' }}://{{ __rabbitmq_host | rabbitry.stack.with_port(rabbitmq_management_port) }}"
+# In a stack: the projects that still run although this run has no settings for them.
+__rabbitmq_left_alone: "{{ ansible_facts.rabbitry.left_alone | default([]) }}"
 __rabbitmq_definitions:
   vhosts: "{{ rabbitmq_vhosts }}"
   users: "{{ rabbitmq_users }}"

@@ -53,12 +53,8 @@ def test_a_database_stays_that_another_project_has_named_since(shared: Shared, c
     assert capsys.readouterr().out.count("Redis database 1: it is also used by `blog`") == 2
 
 
-@pytest.mark.parametrize(
-    ("permission", "staying"),
-    [({"vhost": "shop", "user": "ann"}, ALL[1]), ({"vhost": "billing", "user": "shop"}, ALL[2])],
-)
-def test_what_somebody_else_uses_in_rabbitmq_stays(shared: Shared, permission: dict, staying: str) -> None:
-    shared.permissions = [permission]
+def test_a_virtual_host_that_somebody_else_uses_stays(shared: Shared) -> None:
+    shared.permissions, staying = [{"vhost": "shop", "user": "ann"}], ALL[1]
     shared.delete(shared.up(shared.init("shop")))
     assert shared.deleted == [one for one in ALL if one != staying]
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 HOST = {"supervisor": "systemd", "sealed": {"digest": "1"}, "stale": True, "in_turn": False, "member": False}
-HOST |= {"roles": [], "drifting": [], "departed": [], "newer": [], "hop": ""}
+HOST |= {"roles": [], "drifting": [], "departed": [], "newer": [], "hop": "", "revokes": False}
 APP = {"release_commands": [], "packages": []}
 PLAN = {"apps": [APP], "by_app": {"app": {"celery_app": {"uv": ""}}}, "redis": {"nodes": []}}
 PLAN |= {"broker": {"is_managed": False}, "monitoring": {"enabled": False}, "backup": {"enabled": False}}

@@ -84,7 +84,7 @@ def test_a_command_that_fails_brings_its_last_lines(api: Api) -> None:
 
 
 def test_changes_are_sent_in_one_document_and_old_vhosts_and_users_one_by_one(api: Api) -> None:
-    api.answers = [(204, None)]
+    api.answers = [*[(204, None)] * 3, (200, [])]
     declared = {
         "vhosts": [{"name": "a/b", "default_queue_type": "quorum"}, {"name": "new"}],
         "users": [{"name": "admin", "password": "pw", "tags": ["administrator"]}],
@@ -94,7 +94,7 @@ def test_changes_are_sent_in_one_document_and_old_vhosts_and_users_one_by_one(ap
         "users": [{"name": "guest", "password_hash": "", "tags": []}],
     }
     broker(api.url).send(declared, compare(declared, exported))
-    loaded, vhost, guest = api.requests
+    loaded, vhost, guest, _ = api.requests
     assert loaded[:2] == ("POST", "/api/definitions")
     assert [one["name"] for one in loaded[2]["vhosts"]] == ["a/b", "new"]
     assert [one["name"] for one in loaded[2]["users"]] == ["admin"]

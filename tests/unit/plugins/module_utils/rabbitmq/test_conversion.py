@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from urllib.parse import unquote
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import conversion, definitions
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import broker, conversion, definitions
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import NODES, BrokerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.conversion import Conversion
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document
@@ -38,6 +38,7 @@ class Cluster:
 
     username, port = "admin", 40000
     api = SimpleNamespace(close=lambda: None)
+    connections, close_connection = broker.Broker.connections, broker.Broker.close_connection
 
     def __init__(self, kind="classic", nodes=3, product="py-amqp", down=()):
         self.exported = document(declared(kind, dead="classic"))
@@ -79,7 +80,7 @@ class Cluster:
             CONSUMERS: [
                 {"queue": {"vhost": "app", "name": "jobs"}, "channel_details": {"connection_name": "c"}}
             ],
-            conversion.CONNECTIONS: [
+            broker.CONNECTIONS: [
                 own,
                 {**client, "name": "x", "vhost": "other"},
                 *[client] * self.is_connected,

@@ -116,7 +116,10 @@ class Api:
         self.did.append(path)
 
     def load(self, parts: dict[str, Any]) -> None:
-        self.did.append(parts)
+        self.did += [parts] if parts else []
+
+    def disconnect(self, changes: Any) -> None:
+        pass
 
 
 def pruning(api: Api, exported: dict[str, Any]) -> Pruning:
@@ -132,7 +135,7 @@ def test_each_is_deleted_by_its_own_address(exported: dict[str, Any]) -> None:
     found = pruning(
         api, {**exported, "permissions": [*exported["permissions"], {"user": "admin", "vhost": "old", **ALL}]}
     )
-    found.carry_out(document(DECLARED))
+    found.carry_out()
     assert found.kept == []
     assert api.did == [
         "/api/operator-policies/app/o",
@@ -153,9 +156,9 @@ def test_a_topic_permission_takes_the_others_of_its_user_along_and_they_are_give
         {"vhost": "app", "user": "shop", "exchange": "logs", "write": "", "read": ""}
     )
     api = Api()
-    pruning(api, exported).carry_out(document(DECLARED))
-    place = api.did.index("/api/topic-permissions/app/shop")
-    (again,) = api.did[place + 1]["topic_permissions"]
+    pruning(api, exported).carry_out()
+    assert "/api/topic-permissions/app/shop" in api.did
+    (again,) = api.did[-1]["topic_permissions"]
     assert (again["user"], again["exchange"]) == ("shop", "tasks")
 
 

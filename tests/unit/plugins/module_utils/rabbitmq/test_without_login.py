@@ -22,6 +22,8 @@ def broker(tmp_path, ran):
     def run(words):
         file = Path(words[-1])
         ran.append((oct(file.stat().st_mode), json.loads(file.read_text())) if file.is_file() else words[2:])
+        if "list_connections" in words:
+            return 0, "pid\tuser\tvhost\n<rabbit@a.1.2.3>\tguest\t/\n", ""
         return 0, 'warning: the locale\n{"disk_nodes": ["rabbit@a"]}\n', ""
 
     (tmp_path / "definitions.json").touch()
@@ -31,7 +33,8 @@ def broker(tmp_path, ran):
 def test_a_password_goes_as_a_hash_in_a_closed_file_that_does_not_stay(broker, ran, tmp_path):
     declared = {"users": [{"name": "shop", "password": "new"}]}
     broker.send(declared, compare(declared, {"users": [{"name": "guest"}]}))
-    assert ran == [("0o100640", {"users": document(declared)["users"]}), ["delete_user", "--", "guest"]]
+    assert ran[:2] == [("0o100640", {"users": document(declared)["users"]}), ["delete_user", "--", "guest"]]
+    assert ran[-1][:2] == ["close_connection", "<rabbit@a.1.2.3>"]
     assert [path.name for path in tmp_path.iterdir()] == ["definitions.json"]
 
 

@@ -121,6 +121,15 @@ def test_a_password_that_services_use_is_left_to_up(
     assert site.ran == ["topology_plan", "topology"]
 
 
+@pytest.mark.parametrize("what", ["user `app`", "permissions of user `app` on vhost `app`"])
+def test_so_is_the_removal_of_their_login(
+    monkeypatch: pytest.MonkeyPatch, environment: Environment, what: str
+) -> None:
+    with pytest.raises(StackError, match=f"services still need the {what}"):
+        run(monkeypatch, Site(environment, {**LEAVE, "action": "remove", "what": what}))
+    assert run(monkeypatch, Site(environment, {**LEAVE, "action": "remove"})) == 0
+
+
 def test_a_queue_is_declared_anew_unless_workers_have_to_be_told(
     environment: Environment, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
