@@ -19,6 +19,8 @@ from .fault import Fault
 SECRETS = "secrets"
 # Below SECRETS.
 CERTIFICATES, NUMBERS = "certificates", "numbers"
+# They sign for any name, so no host gets them, and not every checkout has them.
+CA_KEYS = f"{CERTIFICATES}/*ca.key"
 # The suffix of a file that Ansible's lookup `password` keeps beside a password while it reads or writes it.
 LOCK = ".ansible_lockfile"
 # What the services have had since the last `up`.
@@ -37,12 +39,17 @@ PLACES = {
 
 
 def read_generated(state: Path) -> dict[str, str]:
-    """Read the generated passwords and keys in the state's folder `secrets`, as {relative path: text}."""
+    """Read the generated passwords and keys in the state's folder `secrets`, as {relative path: text}; not
+    the keys of CAs.
+    """
     folder = state / SECRETS
     return {
         str(path.relative_to(folder)): path.read_text(encoding="utf-8")
         for path in sorted(folder.rglob("*"))
-        if path.is_file() and not path.name.startswith(".") and path.suffix != LOCK
+        if path.is_file()
+        and not path.name.startswith(".")
+        and path.suffix != LOCK
+        and not path.match(CA_KEYS)
     }
 
 

@@ -14,6 +14,7 @@ import pytest
 import yaml
 
 from tests.cluster.handshake import refused
+from tests.faults.machine import CLOCK, DROP_IN, FAKETIME
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
 from tests.support.docker import Result
@@ -34,6 +35,7 @@ UP, QUICK, SMOKE, SOON = 450, 120, 120, 60
 COMPANY = Path(__file__).with_name("company_ca.sh")
 # As many confirmed tasks are waited for before each change, and after it.
 STREAM = 20
+FIVE_YEARS = 5 * 366 * 86400
 
 
 def decide(host: Host, tls: str, **more: object) -> None:
@@ -101,6 +103,34 @@ class TestFromTheFirstUp:
         assert [line.rpartition("/")[2] for line in shown if line] == list(names)
         logs = f"{CLONE}/.state/local/log /var/log"
         assert host.run(f"grep -rl 'PRIVATE KEY' {logs}", check=False).out == ""
+        of_ca = host.read(f"{CLONE}/.state/local/secrets/certificates/ca.key").splitlines()[2]
+        places = ["/etc/rabbitry", "/var/lib/rabbitry", "/var/backups/rabbitry"]
+        assert host.run(["grep", "-rlF", "--", of_ca, *places], check=False).out == ""
+
+    def test_tasks_run_five_years_later(self, encrypted: tuple[Checkout, Result]) -> None:
+        """Redis keeps the real time: it hangs under libfaketime, and checks no certificate here."""
+        host = encrypted[0].host
+        units = ("rabbitmq-server", "stack-worker-default", "stack-beat", "stack-flower")
+        restart = f"systemctl daemon-reload && systemctl restart {' '.join(units)}"
+        send = (
+            "import time; from sample.tasks import add; print(time.time(), add.delay(1, 2).get(timeout=90))"
+        )
+        host.run("apt-get install --yes --no-install-recommends libfaketime", seconds=120)
+        host.write(CLOCK, f"+{FIVE_YEARS}")
+        for unit in units:
+            host.write(f"/run/systemd/system/{unit}.service.d/clock.conf", DROP_IN)
+        try:
+            host.run(restart, seconds=UP)
+            faked = f"LD_PRELOAD={FAKETIME} FAKETIME_TIMESTAMP_FILE={CLOCK} FAKETIME_DONT_FAKE_MONOTONIC=1"
+            line = f"set -a; . /etc/rabbitry/celery.env; {faked} {PYTHON} -c '{send}'"
+            sent, result = host.run(line, user="celery", cwd="/opt/rabbitry/current", seconds=UP).out.split()
+            year = host.run(f"{faked} date +%Y").out.strip()
+            logs = host.run("journalctl -o cat -u 'stack-worker-*'").out
+        finally:
+            host.run(f"rm -r /run/systemd/system/*.service.d/clock.conf && {restart}", seconds=UP)
+            host.run("apt-get purge --yes libfaketime", seconds=120)
+        assert result == "3" and float(sent) - float(host.run("date +%s").out) > FIVE_YEARS - 3600
+        assert f"[{year}-" in logs, "the workers had the later time"
 
     def test_doctor_finds_nothing_and_names_a_certificate_with_another_name(
         self, encrypted: tuple[Checkout, Result]

@@ -54,9 +54,8 @@ TROUBLES = {
         "celery/tasks_waiting",
         person="rabbitmqctl purge_queue -p app default",
     ),
-    # A certificate begins an hour before it is made, so these end after three minutes.
     "certificates-end": Trouble(
-        f"sed -i 's/days=LEAF_DAYS/minutes=63/' {AUTHORITY} && ./inv certificates --renew && "
+        f"sed -i 's/days=LEAF_DAYS/minutes=3/' {AUTHORITY} && ./inv certificates --renew && "
         f"git checkout {AUTHORITY}",
         "certificates/ended",
         arrived="! openssl x509 -checkend 0 -in /etc/rabbitry/certificates/rabbitmq.crt",

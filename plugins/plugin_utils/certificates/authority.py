@@ -12,7 +12,12 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
-CA_DAYS, LEAF_DAYS = 3650, 90
+CA_DAYS, LEAF_DAYS = 7300, 3650
+# How the name of each CA begins.
+CA_NAME = "Rabbitry CA"
+# Apple's systems refuse a server's certificate that lasts more than 825 days, even from a CA that the user
+# trusts, unless it begins before July 2019. A browser on a Mac has to accept Flower's.
+LEAF_BEGIN = datetime(2019, 6, 1, tzinfo=UTC)
 # Clocks of hosts may be behind that of the controller.
 EARLIER = timedelta(hours=1)
 # The longest common name that a certificate can have.
@@ -37,17 +42,30 @@ def new_ca(at: datetime | None = None) -> Pair:
     """Create a certificate authority with a unique name, so that clients can trust it beside its
     successor.
     """
+    name = x509.NameAttribute(NameOID.COMMON_NAME, f"{CA_NAME} {x509.random_serial_number() % 16**8:08x}")
+    return _self_signed(x509.Name([name]), ec.generate_private_key(ec.SECP256R1()), at)
+
+
+def extended(ca: Pair) -> Pair:
+    """Return the CA with a later end. Its name and key stay, so clients need not get it at once."""
+    return _self_signed(x509.load_pem_x509_certificate(ca.certificate.encode()).subject, _key(ca), None)
+
+
+def _key(ca: Pair) -> ec.EllipticCurvePrivateKey:
+    key = serialization.load_pem_private_key(ca.key.encode(), None)
+    assert isinstance(key, ec.EllipticCurvePrivateKey)
+    return key
+
+
+def _self_signed(name: x509.Name, key: ec.EllipticCurvePrivateKey, at: datetime | None) -> Pair:
     begin = (at or now()) - EARLIER
-    key = ec.generate_private_key(ec.SECP256R1())
-    serial = x509.random_serial_number()
-    name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, f"Rabbitry CA {serial % 16**8:08x}")])
     identifier = x509.SubjectKeyIdentifier.from_public_key(key.public_key())
     certificate = (
         x509.CertificateBuilder()
         .subject_name(name)
         .issuer_name(name)
         .public_key(key.public_key())
-        .serial_number(serial)
+        .serial_number(x509.random_serial_number())
         .not_valid_before(begin)
         .not_valid_after(begin + timedelta(days=CA_DAYS))
         .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
@@ -65,10 +83,8 @@ def issue(ca: Pair, host: str, names: Iterable[str], at: datetime | None = None)
     """Create a host's key and its certificate, signed by `ca`, for use as a server and as a client under
     these names and addresses.
     """
-    begin = (at or now()) - EARLIER
+    end = (at or now()) + timedelta(days=LEAF_DAYS)
     issuer = x509.load_pem_x509_certificate(ca.certificate.encode())
-    ca_key = serialization.load_pem_private_key(ca.key.encode(), None)
-    assert isinstance(ca_key, ec.EllipticCurvePrivateKey)
     key = ec.generate_private_key(ec.SECP256R1())
     identifier = issuer.extensions.get_extension_for_class(x509.SubjectKeyIdentifier).value
     usages = [ExtendedKeyUsageOID.SERVER_AUTH, ExtendedKeyUsageOID.CLIENT_AUTH]
@@ -78,8 +94,8 @@ def issue(ca: Pair, host: str, names: Iterable[str], at: datetime | None = None)
         .issuer_name(issuer.subject)
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
-        .not_valid_before(begin)
-        .not_valid_after(min(begin + timedelta(days=LEAF_DAYS), issuer.not_valid_after_utc))
+        .not_valid_before(LEAF_BEGIN)
+        .not_valid_after(min(end, issuer.not_valid_after_utc))
         .add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
         .add_extension(_usage(signs_certificates=False), critical=True)
         .add_extension(x509.ExtendedKeyUsage(usages), critical=False)
@@ -89,7 +105,7 @@ def issue(ca: Pair, host: str, names: Iterable[str], at: datetime | None = None)
         .add_extension(
             x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(identifier), critical=False
         )
-        .sign(ca_key, hashes.SHA256())
+        .sign(_key(ca), hashes.SHA256())
     )
     return _pair(certificate, key)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from itertools import pairwise
 
 from cryptography import x509
@@ -13,8 +13,9 @@ from cryptography.hazmat.primitives import serialization
 
 from . import authority
 
-# A certificate is replaced when less than this share of its time is left.
-SHARE = 1 / 3
+# A certificate of the stack's CA is replaced when less than this is left, so that each run leaves more than
+# five years. Other CAs replace theirs when less than this share of the lifetime is left.
+LEFT, SHARE = timedelta(days=6 * 365), 1 / 3
 
 
 @dataclass(frozen=True)
@@ -29,11 +30,12 @@ class Certificate:
 
     @property
     def renewal(self) -> datetime:
-        """The time after which less than a third of the certificate's lifetime is left."""
-        return self.end - (self.end - self.begin) * SHARE
+        """The time after which the certificate should be replaced."""
+        is_own = self.issuer.startswith(authority.CA_NAME)
+        return self.end - (LEFT if is_own else (self.end - self.begin) * SHARE)
 
     def is_due(self, at: datetime | None = None) -> bool:
-        """Whether the certificate is due for renewal, because less than a third of its lifetime is left."""
+        """Whether the certificate is due for renewal."""
         return (at or authority.now()) > self.renewal
 
 
@@ -84,6 +86,15 @@ def fault(
     wanted = authority.alternatives(authority.wanted_names(names) if own else names)
     missing = [str(name.value) for name in wanted if not _covers(_names(chain[0]), name)]
     return f"is not valid for {', '.join(f'`{name}`' for name in missing)}" if missing else ""
+
+
+def is_key_of(certificate: str, key: str) -> bool:
+    """Whether `key` is the private key of `certificate`; both are PEM."""
+    try:
+        public = serialization.load_pem_private_key(key.encode(), None).public_key()
+        return _public(public) == _public(x509.load_pem_x509_certificate(certificate.encode()).public_key())
+    except (TypeError, ValueError):
+        return False
 
 
 def _is_signed(chain: list[x509.Certificate], trusted: list[x509.Certificate]) -> bool:

@@ -1,7 +1,8 @@
 """The certificates of an environment: a CA and a pair for each host, among its other secrets.
 
 What is over, or is to be made anew, is emptied: a missing file would be taken over from the hosts, as
-passwords are. WANTED in `next-ca.key` asks the next run for a new CA.
+passwords are. WANTED in `next-ca.key` asks the next run for a new CA. No host gets the key of a CA, so a
+colleague's clone may lack it.
 """
 
 from __future__ import annotations
@@ -31,13 +32,19 @@ class Store:
 
     def pair(self, host: str, names: Sequence[str]) -> Pair:
         """Return the host's certificate and key. New ones are issued when they are missing, expire soon, or
-        no longer fit the names or the CA.
+        no longer fit the names or the CA. Raises ValueError if that needs a key that this clone lacks.
         """
         with locked(self.folder):
             ca = self._ca()
             kept = self._read(f"{HOSTS}/{host}")
-            if kept and _is_still_valid(kept, ca, names):
+            is_valid = kept and not reading.fault(kept.certificate, kept.key, ca.certificate, names)
+            if kept and is_valid and not (ca.key and reading.read(kept.certificate).is_due()):
                 return kept
+            if not ca.key:
+                raise ValueError(
+                    f"host {host} needs a new certificate, and {self.lacking_key(CA)}; if it is lost, "
+                    "undo the change and run `./inv certificates --new-ca`"
+                )
             pair = authority.issue(ca, host, names)
             self._write(f"{HOSTS}/{host}", pair)
             return pair
@@ -53,11 +60,18 @@ class Store:
                 self._ca()
                 if files.read(self.folder / f"{NEXT}.key") == WANTED:
                     self._write(NEXT, authority.new_ca())
-        return "".join(pair.certificate for name in (CA, NEXT, FORMER) if (pair := self._read(name)))
+        return "".join(map(self.certificate, (CA, NEXT, FORMER)))
 
     def certificate(self, name: str) -> str:
         """The certificate of the CA `name`; "" if there is no such CA."""
         return (files.read(self.folder / f"{name}.crt") or b"").decode()
+
+    def lacking_key(self, name: str) -> str:
+        """Say that this clone cannot sign with the CA `name`; "" if it can, or if there is no such CA."""
+        if self._whole(name).key or not self.certificate(name):
+            return ""
+        path = self.folder / f"{name}.key"
+        return f"this clone lacks the CA's key `{path}`, which the clone that made it and its backups have"
 
     def renew(self) -> None:
         """Let the next run issue a new certificate for each host."""
@@ -80,17 +94,18 @@ class Store:
         self._write(FORMER, EMPTY)
 
     def _whole(self, name: str) -> Pair:
-        return Pair(self.certificate(name), (self.folder / f"{name}.key").read_text(encoding="ascii"))
+        """Return the CA `name`; its key is "" if this clone has none, or that of an earlier CA."""
+        found = self._read(name)
+        is_whole = found and reading.is_key_of(found.certificate, found.key)
+        return found if found and is_whole else Pair(self.certificate(name), "")
 
     def _ca(self) -> Pair:
-        """Return the CA that signs, and create it if there is none. Raises ValueError when only its key is
-        missing: clients trust that CA, so it is not replaced silently.
+        """Return the CA that signs; create it if there is none, and extend it if it is due. Clients trust it,
+        so it is not replaced because its key is missing.
         """
-        found = self._read(CA)
-        if found is None:
-            if (self.folder / f"{CA}.crt").exists():
-                raise ValueError(f"the CA in `{self.folder}` has no key: copy {CA}.key back from a backup")
-            found = authority.new_ca()
+        found = self._whole(CA)
+        if not found.certificate or (found.key and reading.read(found.certificate).is_due()):
+            found = authority.extended(found) if found.key else authority.new_ca()
             self._write(CA, found)
         return found
 
@@ -105,12 +120,6 @@ class Store:
             path = self.folder / f"{name}.{ending}"
             path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             files.write(path, text.encode(), 0o600)
-
-
-def _is_still_valid(pair: Pair, ca: Pair, names: Sequence[str]) -> bool:
-    """Whether a host's certificate is valid for these names under `ca`, and not yet due for renewal."""
-    fault = reading.fault(pair.certificate, pair.key, ca.certificate, names)
-    return not fault and not reading.read(pair.certificate).is_due()
 
 
 def of(secrets: str) -> Store:

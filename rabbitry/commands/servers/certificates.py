@@ -34,8 +34,8 @@ def certificates(
 
     --json, -j: print the certificates as JSON
     --ca, -c: print the CA certificates that clients should trust, in PEM format
-    --renew, risky -r: replace all certificates now, and keep the running release; `up` renews them when a
-      third of their lifetime is left
+    --renew, risky -r: replace all certificates now, and keep the running release; `up` renews those that
+      have less than six years left
     --new-ca, risky -n: replace the CA; this takes three runs, so that clients keep working in between
     """
     stack = current(environment)
@@ -52,6 +52,10 @@ def certificates(
         raise StackError(
             f"the certificates of `{environment.name}` come from `stack_tls_source`: renew them there",
             "./inv certificates --renew   # brings renewed ones to the hosts",
+        )
+    if lacking := renew and kept.lacking_key(CA):
+        raise StackError(
+            lacking, "copy it here; if the key is lost, replace the CA: ./inv certificates --new-ca"
         )
     if renew:
         kept.renew()
@@ -113,7 +117,8 @@ def _next_step(environment: Environment, stack: Stack, kept: store.Store) -> Non
         kept.drop_former()
         up_without_code(environment)
         report.line("\nStep 3 of 3: the former CA is no longer trusted.\n")
-    elif kept.certificate(NEXT):
+    # Without the key of the new CA, as when another clone took the first step, this one begins again.
+    elif kept.certificate(NEXT) and not kept.lacking_key(NEXT):
         if stack.tls is None or kept.certificate(NEXT) not in stack.tls.trusted:
             raise StackError("not every host trusts the new CA yet", "./inv up")
         kept.sign_with_next()

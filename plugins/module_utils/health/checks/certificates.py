@@ -10,8 +10,8 @@ from ..finding import Finding
 
 HOUR = 3600
 DAY = 24 * HOUR
-# `up` renews with 30 of 90 days left; with fewer than these nobody has run it for weeks. certbot and step-ca
-# too renew with a third left at the latest, so the same share counts for a certificate that lasts less.
+# certbot renews with 30 of 90 days left, and step-ca too with a third left at the latest. So the same share
+# counts for a certificate that lasts less.
 SOON, SHARE = 21 * DAY, 21 / 90
 # What OpenSSL answers for a certificate: it ended; it is for no server, or for another name or address. Any
 # other answer is about who signed it.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 import stat
 import subprocess
@@ -9,6 +10,7 @@ from datetime import timedelta
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority, reading, store
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.wiring import (
     host_certificate,
@@ -42,12 +44,13 @@ def test_it_is_for_all_names_and_for_clients_of_the_host_itself(ca: authority.Pa
     # 0.0.0.0 is what programs on a single host call the servers that listen on all its addresses.
     assert found.names == ("web-1", "10.0.0.5", "web-2", "0.0.0.0", "localhost", "127.0.0.1", "::1")
     assert found.subject == "web-1"
-    assert found.end - found.begin == timedelta(days=authority.LEAF_DAYS)
+    assert (found.end - authority.now()).days == 3649
+    assert f"{found.begin:%Y-%m}" < "2019-07", "or Apple's limit of 825 days applies"
 
 
 def test_what_is_wrong_is_named(ca: authority.Pair) -> None:
     leaf, other = authority.issue(ca, "web-1", NAMES), authority.new_ca()
-    late = authority.now() + timedelta(days=100)
+    late = authority.now() + timedelta(days=3700)
 
     def fault(certificate: str = leaf.certificate, key: str = leaf.key, ca: str = ca.certificate) -> str:
         return reading.fault(certificate, key, ca, NAMES)
@@ -60,7 +63,7 @@ def test_what_is_wrong_is_named(ca: authority.Pair) -> None:
     assert reading.fault(leaf.certificate, leaf.key, ca.certificate, ["web-9"]) == "is not valid for `web-9`"
     assert reading.fault(leaf.certificate, leaf.key, ca.certificate, at=late).startswith("expired on ")
     assert "is not valid before" in reading.fault(
-        leaf.certificate, leaf.key, ca.certificate, at=late - timedelta(days=200)
+        leaf.certificate, leaf.key, ca.certificate, at=late - timedelta(days=36500)
     )
 
 
@@ -80,8 +83,8 @@ def test_a_further_name_makes_a_new_certificate_of_the_same_ca(tmp_path: Path) -
     assert host_certificate(str(tmp_path), "web-1", NAMES) == second
 
 
-@pytest.mark.parametrize(("days", "renewed"), [(59, False), (61, True), (95, True)])
-def test_it_is_renewed_with_a_third_of_its_time_left(tmp_path: Path, days: int, renewed: bool) -> None:
+@pytest.mark.parametrize(("days", "renewed"), [(1459, False), (1461, True), (3700, True)])
+def test_it_is_renewed_with_six_years_left(tmp_path: Path, days: int, renewed: bool) -> None:
     before = authority.now() - timedelta(days=days)
     ca = authority.new_ca(before)
     kept = authority.issue(ca, "web-1", NAMES, before)
@@ -100,11 +103,36 @@ def test_a_pair_whose_writing_was_interrupted_is_made_anew(tmp_path: Path) -> No
     assert reading.fault(second["certificate"], second["key"], second["ca"], NAMES) == ""
 
 
-def test_a_ca_that_clients_trust_is_never_replaced_because_its_key_is_gone(tmp_path: Path) -> None:
-    host_certificate(str(tmp_path), "web-1", NAMES)
-    (tmp_path / "certificates/ca.key").unlink()
-    with pytest.raises(ValueError, match=r"has no key: copy ca\.key back"):
-        host_certificate(str(tmp_path), "web-1", NAMES)
+@pytest.mark.parametrize(("ca_days", "is_extended"), [(3650, False), (1000, True)])
+def test_one_run_gives_a_stack_of_90_days_more_than_five_years(tmp_path, monkeypatch, ca_days, is_extended):
+    with monkeypatch.context() as earlier:
+        earlier.setattr(authority, "LEAF_DAYS", 90)
+        earlier.setattr(authority, "CA_DAYS", ca_days)
+        ca = authority.new_ca()
+        for name, pair in (("ca", ca), ("hosts/web-1", authority.issue(ca, "web-1", NAMES))):
+            store.of(str(tmp_path))._write(name, pair)
+    found, later = host_certificate(str(tmp_path), "web-1", NAMES), authority.now() + timedelta(days=5 * 366)
+    assert reading.fault(found["certificate"], found["key"], ca.certificate, NAMES, later) == ""
+    assert reading.read(found["ca"]).end > later and (found["ca"] != ca.certificate) is is_extended
+    assert host_certificate(str(tmp_path), "web-1", NAMES) == found
+
+
+@pytest.mark.parametrize("has_earlier_key", [False, True])
+def test_a_clone_gets_no_key_of_a_ca_from_the_hosts_and_needs_it_only_to_issue(tmp_path, has_earlier_key):
+    first, second = tmp_path / "first", tmp_path / "second"
+    store.of(str(first / "secrets")).ask_for_next()
+    made = host_certificate(str(first / "secrets"), "web-1", NAMES)
+    kept = passwords.for_host(first, ["brokers"])
+    assert [name for name in kept["files"] if name.endswith(".key")] == ["certificates/hosts/web-1.key"]
+    passwords.take_over(second, [json.dumps({"schema": 1, **kept}).encode()])
+    if has_earlier_key:
+        (second / "secrets/certificates/ca.key").write_text(authority.new_ca().key)
+    assert host_certificate(str(second / "secrets"), "web-1", NAMES) == made
+    assert passwords.for_host(second, ["brokers"])["set"] == kept["set"]
+    with pytest.raises(
+        ValueError, match="host web-2 needs a new certificate, and this clone lacks the CA's key"
+    ):
+        host_certificate(str(second / "secrets"), "web-2", NAMES)
 
 
 def test_a_new_ca_is_trusted_before_it_signs(tmp_path: Path) -> None:

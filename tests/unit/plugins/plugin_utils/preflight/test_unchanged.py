@@ -95,7 +95,7 @@ def test_each_host_counts_and_so_do_the_checks_between_them(tmp_path: Path, seen
     assert unchanged.notes_if_unchanged({"web1": first, "web2": first | seen}, records) == notes
 
 
-@pytest.mark.parametrize(("days", "notes"), [(59, []), (61, None)])
+@pytest.mark.parametrize(("days", "notes"), [(1459, []), (1461, None)])
 def test_a_certificate_that_is_due_is_left_to_ansible(tmp_path: Path, days: int, notes) -> None:
     issued = authority.now() - timedelta(days=days)
     pair = authority.issue(authority.new_ca(issued), "web1", ["web1"], issued)
