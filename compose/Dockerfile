@@ -5,6 +5,10 @@ ARG RABBITRY_ACCOUNT=celery
 ARG RABBITRY_STATE="/var/lib/rabbitry/beat /var/lib/rabbitry/flower"
 # Of the system, for the application.
 ARG RABBITRY_PACKAGES=""
+# The stack's name marks the layers that have a password, which `up` deletes after the build. Under BuildKit
+# there are none: module_utils/containers/build_secrets.py turns each COPY of such a file into a secret mount.
+ARG RABBITRY_PROJECT=""
+ARG RABBITRY_PROJECT_WITH_LOGIN=""
 
 FROM debian:trixie-slim AS build
 LABEL rabbitry.recipe=compose/Dockerfile
@@ -18,12 +22,15 @@ ARG RABBITRY_HOME
 ENV PIP_DISABLE_PIP_VERSION_CHECK=1 PIP_CERT=/etc/ssl/certs/ca-certificates.crt PYTHONPATH=/build
 WORKDIR /build
 # An index may have a login in it. It is in no argument, and in nothing of the image that runs.
-COPY index.txt uv.txt ./
+ARG RABBITRY_PROJECT_WITH_LOGIN
+LABEL rabbitry.private=$RABBITRY_PROJECT_WITH_LOGIN
+COPY index.txt mirror.txt /build/
+COPY uv.txt ./
 RUN index=$(cat index.txt) && python3 -m venv uv \
  && ${index:+env PIP_INDEX_URL="$index"} uv/bin/pip install -qq --require-hashes --only-binary :all: -r uv.txt
 COPY ansible_collections/ ansible_collections/
 COPY package/ package/
-COPY fill.py environment.json mirror.txt ./
+COPY fill.py environment.json ./
 RUN python3 fill.py /build/uv/bin/uv "$RABBITRY_HOME"
 
 FROM debian:trixie-slim AS system
@@ -46,8 +53,10 @@ RUN "$RABBITRY_HOME/venv/bin/python" -m compileall -q "$RABBITRY_HOME/lib"
 # Links, build commands and static files need the application's variables, which stay in this stage.
 FROM system AS release
 ARG RABBITRY_HOME
+ARG RABBITRY_PROJECT
+LABEL rabbitry.private=$RABBITRY_PROJECT
 COPY private/ /
-COPY release.json /build/
+COPY release.json private.sha256 /build/
 COPY application/ ${RABBITRY_HOME}/current/
 RUN python3 -I "$RABBITRY_HOME/release.py" build /build/release.json
 

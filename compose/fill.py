@@ -20,6 +20,7 @@ def main(program: str, home: str) -> None:
     path = f"{home}/venv"
     given = json.loads((BUILD / "environment.json").read_text(encoding="utf-8"))
     index = (BUILD / "index.txt").read_text(encoding="utf-8").strip()
+    mirror = (BUILD / "mirror.txt").read_text(encoding="utf-8").strip()
     environment = uv.environment("/etc/ssl/certs/ca-certificates.crt", index)
     environment[requirements.SENT] = str(BUILD / "package")
     if given["own"]:
@@ -30,7 +31,7 @@ def main(program: str, home: str) -> None:
     try:
         python = pythons.choose(Path(home), given["python"], pythons.Wish(**given["wish"]))
         if python.download:
-            pythons.download(Path(home), python, tool, (BUILD / "mirror.txt").read_text(encoding="utf-8"))
+            pythons.download(Path(home), python, tool, mirror)
         tool.run("venv", "--quiet", "--no-project", "--python", python.path, path)
         install = str(wheel or given["install"])
         PackageInstaller(Path(path), tool).install(

@@ -14,6 +14,8 @@ import yaml
 from ansible.errors import AnsibleActionFail
 
 from ..module_utils import files
+from ..module_utils.containers import build_secrets
+from ..module_utils.containers.docker_cli import has_buildkit
 from ..module_utils.packing import pack
 from ..module_utils.releases import archive
 from ..module_utils.releases.installing import image as release_image
@@ -79,7 +81,8 @@ class ActionModule(Action):
         group = os.getgid() or GROUP
         root = Path(given["directory"])
         try:
-            recipes = {app["label"]: self.recipe(app, given["programs"], root) for app in given["apps"]}
+            programs, project = given["programs"], given["project"]
+            recipes = {app["label"]: self.recipe(app, programs, root, project) for app in given["apps"]}
             images = {
                 label: f"{given['project']}:{label}-{compose_files.identity(recipe)}"
                 for label, recipe in recipes.items()
@@ -87,7 +90,7 @@ class ActionModule(Action):
             mounts = {app["label"]: self.live(app) for app in given["apps"]} if given["live"] else {}
             releases = [release(app, images[app["label"]], root) for app in given["apps"]]
             commits = commits_of(given["apps"], images, root)
-            wanted = dict(texts(given, images, commits, mounts, group, root))
+            wanted = dict(texts(given, images, commits, mounts, group, root, recipes))
             changed = [path for path, text in wanted.items() if files.read(path) != text.encode()]
             stale = compose_files.stray(root / compose_files.FILES, set(wanted))
             contexts = {root / compose_files.IMAGES / label: recipe for label, recipe in recipes.items()}
@@ -122,7 +125,9 @@ class ActionModule(Action):
         return f"{Path(image['source']).resolve()}:{image['home']}/current:ro" if image["source"] else ""
 
     @staticmethod
-    def recipe(app: ContainedApp, programs: Sequence[ContainerFile], root: Path) -> list[archive.Entry]:
+    def recipe(
+        app: ContainedApp, programs: Sequence[ContainerFile], root: Path, project: str
+    ) -> list[archive.Entry]:
         """Return the files of the build context of an application's image. An application that this run keeps
         as it is gets the files of its last build.
         """
@@ -134,6 +139,8 @@ class ActionModule(Action):
             "RABBITRY_ACCOUNT": image["account"],
             "RABBITRY_STATE": f'"{" ".join([*app["volumes"].values(), *writable_volumes(app).values()])}"',
             "RABBITRY_PACKAGES": f'"{" ".join(image["system_packages"])}"',
+            "RABBITRY_PROJECT": project,
+            "RABBITRY_PROJECT_WITH_LOGIN": project if "@" in image["index"] + image["mirror"] else '""',
         }
         package = Path(image["package"])
         wheel = package if package.suffix == ".whl" else None
@@ -162,6 +169,7 @@ class ActionModule(Action):
             **builder(),
         }
         source = folder.read(Path(image["source"]), image["exclude"]) if image["source"] else []
+        texts = build_secrets.protected(texts, app["label"], has_buildkit())
         return compose_files.recipe(texts, [*image["files"], *programs], source, packages)
 
 
@@ -211,6 +219,7 @@ def texts(
     mounts: Mapping[str, str],
     group: int,
     root: Path,
+    recipes: Mapping[str, Sequence[archive.Entry]],
 ) -> Iterator[tuple[Path, str]]:
     """Yield (path, text) of each compose file and mounted file below `root`, but not of the images' build
     contexts. `given` are the task's arguments. Raises InvalidService and ValueError.
@@ -240,6 +249,11 @@ def texts(
     servers = [*given["servers"], *(CLUSTER if is_cluster else ())]
     # Convert Ansible's tagged strings to plain ones, since yaml cannot dump them.
     document = json.loads(json.dumps(compose_files.programs(programs, fragment, servers)))
+    for build in (service["build"] for service in document["services"].values() if "build" in service):
+        label = Path(build["context"]).name
+        for name, secret in build_secrets.mounted(recipes[label], label).items():
+            build.setdefault("secrets", []).append(name)
+            document.setdefault("secrets", {})[name] = {"file": f"{build['context']}/{secret}"}
     yield root / compose_files.PROGRAMS, HEADER + yaml.safe_dump(document, sort_keys=False, width=110)
     own = {"RABBITRY_PROJECT": given["project"], "RABBITRY_DIR": root, "RABBITRY_GID": group}
     text = compose_files.variables({**own, **given["variables"], **compose_files.digests(given["servers"])})

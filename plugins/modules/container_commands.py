@@ -93,8 +93,13 @@ def main() -> None:
         applications = [str(release["label"]) for release in due]
         reports = {}
         if not module.check_mode:
-            reports = release_commands.reports(compose, record, params["releases"], params["before_servers"])
-            release_commands.run_due(compose, record, due)
+            try:
+                reports = release_commands.reports(
+                    compose, record, params["releases"], params["before_servers"]
+                )
+                release_commands.run_due(compose, record, due)
+            finally:
+                compose.forget_private_layers()
         module.exit_json(changed=bool(applications), applications=applications, reports=reports)
 
 

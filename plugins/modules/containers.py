@@ -111,7 +111,12 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         services = remove.stop(compose, check)
     else:
         names = params["names"]
-        services = compose.differing(names) if check else compose.up(names, params["timeout"])
+        try:
+            services = compose.differing(names) if check else compose.up(names, params["timeout"])
+        finally:
+            # Compose builds an application's image that is missing.
+            if not (names or check):
+                compose.forget_private_layers()
         if services and not names and not check:
             compose.forget_images()
     lines = "".join(f"{params['state']} {name}\n" for name in services)

@@ -188,7 +188,8 @@ def _request(clients: Clients, method: str, path: str) -> Any:
 
 def _delete_directories(environment: Environment, stack: Stack, name: str) -> None:
     call = Call("uninstall.application_data", "delete", {"name": name})
-    connect.to(environment, stack, stack.hosts[0]).call(call)
+    for place in connect.to(environment, stack, stack.hosts[0]).call(call) or ():
+        report.line(f"kept: {place}, to which a link led; what is left there may be somebody else's")
 
 
 def _delete_volumes(environment: Environment, stack: Stack, name: str) -> None:

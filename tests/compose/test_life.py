@@ -50,6 +50,13 @@ def test_up_proves_that_tasks_come_back(stack: Contained) -> None:
     assert "2 of 2 queues carried a task" in result.err
 
 
+def test_no_layer_of_the_build_keeps_the_variables(stack: Contained) -> None:
+    assert (
+        docker("image", "ls", "--all", "--quiet", f"--filter=label=rabbitry.private={stack.project}").out
+        == ""
+    )
+
+
 def test_smoke_keeps_every_promise(stack: Contained) -> None:
     answer = json.loads(stack.inv("smoke", "--json").out)
     assert answer["kept"] and len(answer["promises"]) == 23

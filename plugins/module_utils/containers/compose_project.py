@@ -171,6 +171,14 @@ class Compose:
         for name in set(names) - used:
             run(["docker", "image", "rm", name], failing=True)
 
+    def forget_private_layers(self) -> None:
+        """Remove the layers with passwords that the old builder has left, and its containers of failed steps.
+        compose/Dockerfile gives them the label.
+        """
+        label = f"label=rabbitry.private={self.project}"
+        for kind in ("container", "image"):
+            run(["docker", kind, "prune", "--force", "--filter", label], failing=True)
+
     def _explained(self, error: DockerError, names: Sequence[str]) -> DockerError:
         """The error to raise for a failed `compose up`: one with the log of the first failing container, or
         one about a missing image, or else `error` itself.

@@ -50,6 +50,11 @@ def build_environment() -> Mapping[str, str]:
     return {} if result.returncode == 0 else {"DOCKER_BUILDKIT": "0"}
 
 
+def has_buildkit() -> bool:
+    """Whether images are built by BuildKit, and not by the old builder."""
+    return {**programs.environment(), **build_environment()}.get("DOCKER_BUILDKIT") not in ("0", "false")
+
+
 def run(argv: Sequence[str], seconds: float = SHORT, both: bool = False, failing: bool = False) -> str:
     """Run a docker command and return its output, with `both` also stderr. Raises DockerError if it cannot
     run or takes too long, and for a failing exit status unless `failing` is set.

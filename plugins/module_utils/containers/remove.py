@@ -94,6 +94,7 @@ def remove(compose: Compose, paths: Sequence[str], check: bool = False) -> tuple
     """
     if not check:
         stop(compose)
+        compose.forget_private_layers()
     own_project = f"label={PROJECT}={compose.project}"
     objects = [
         *(("container", container.id, container.name) for container in compose.containers()),

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from .. import layout
 from ..redis.settings import DATA_FILES
+from . import moved
 from .ledgers import AllLedgers
 
 DIGEST = "[0-9a-f]" * 15
@@ -81,6 +82,9 @@ def by_servers(ledgers: AllLedgers, usual_data: Collection[Path]) -> tuple[set[P
             checked = usual_data if ledgers.began_with_preflight else ()
             found = {path for path in found if any(map(path.is_relative_to, checked))}
             made &= set(checked)
+        # A node's directory, or a part of it, may be a link or a mount too.
+        for node in (path for path in found if "@" in path.name and path.is_dir()):
+            paths.update(moved.parts(node, node.parent.stat().st_uid, in_mounts=True))
         paths |= found
         folders |= made
     before = {Path(name) for entry in ledgers.of("directory") for name in entry.get("found", ())}
@@ -129,8 +133,8 @@ def _redis(ledgers: AllLedgers) -> tuple[list[str], list[str]]:
 
 
 def _matches(folder: Path, patterns: Iterable[str]) -> Iterator[Path]:
-    """The paths in a directory that match one of the patterns, except those behind a link."""
+    """The paths in a directory that match one of the patterns, also behind the administrator's links."""
     for pattern in patterns:
         for path in folder.glob(pattern):
-            if not (folder.is_symlink() or path.parent.is_symlink()):
+            if all(moved.is_followed(above) for above in (folder, path.parent) if above.is_symlink()):
                 yield path

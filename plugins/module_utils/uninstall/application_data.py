@@ -6,11 +6,12 @@ import os
 import shutil
 import stat
 import time
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from .. import files, ledger, seal
 from ..errors import HintedError
+from ..gate import moved
 from ..gate.hosts import Gate
 from ..gate.ledgers import AllLedgers
 from ..host import trees
@@ -25,8 +26,13 @@ def find(state: Path) -> list[Path]:
     """The applications' data directories in Rabbitry's `state` directory that are not empty, also those of
     removed applications.
     """
-    paths = sorted([*state.glob("data"), *state.glob("data-*")])
+    paths = sorted(filter(is_data, state.glob("*")))
     return [path for path in paths if trees.is_directory(path) and any(path.iterdir()) and _own(path)]
+
+
+def is_data(path: Path) -> bool:
+    """Whether a directory in Rabbitry's state directory is an application's data directory, by its name."""
+    return path.name.partition("-")[0] == "data"
 
 
 def _own(path: Path) -> list[Path]:
@@ -55,14 +61,19 @@ def keep(paths: Sequence[Path], env: str, check: bool, kept: Path = KEPT) -> lis
     return entries
 
 
-def delete(name: str, ledgers: str = str(ledger.ROOT)) -> None:
-    """Delete what a removed application has written, also from the ledgers. Raises HintedError."""
+def delete(name: str, ledgers: str = str(ledger.ROOT)) -> list[str]:
+    """Delete what a removed application has written, also from the ledgers; returns the places behind links
+    where something is left. Raises HintedError.
+    """
     root = Path(ledgers)
     gate = Gate(AllLedgers(root))
     paths = [root.parent / f"{kind}-{name}" for kind in ("data", "beat", "flower")]
-    gate.whole.update(filter(gate.made, paths))
+    others = set(root.parent.glob("*")) - set(paths)
+    targets = [Path(os.path.realpath(link)) for path in paths for link in moved.links(path)]
+    behind = [part for path in paths for part in moved.parts(path, moved.account(gate.ledgers, path), others)]
+    gate.whole.update(behind, [path for path in paths if gate.made(path)])
     try:
-        gate.delete_all(paths)
+        gate.delete_all([*paths, *behind])
     except OSError as error:
         raise HintedError(f"`{error.filename}` cannot be deleted: {error.strerror}") from error
     for path, why in gate.staying.items():
@@ -75,13 +86,15 @@ def delete(name: str, ledgers: str = str(ledger.ROOT)) -> None:
                 if any(Path(entry["name"]).is_relative_to(path) for path in paths):
                     each.forget(entry["kind"], entry["name"])
             each.save()
+    return [str(target) for target in targets if target.is_file() or any(target.glob("*"))]
 
 
-def measure(path: Path, to: str = "") -> DataDirectory:
+def measure(path: Path, to: str = "", behind: Iterable[Path] = ()) -> DataDirectory:
     """A data directory's entry in the uninstall report: its path, the number and size of its files, and the
-    place `to` which it is moved.
+    place `to` which it is moved. `behind` are its parts behind links.
     """
-    every = (one for part in _own(path) for one in (part.rglob("*") if trees.is_directory(part) else [part]))
+    parts = [*([] if path.is_symlink() else _own(path)), *behind]
+    every = (one for part in parts for one in (part.rglob("*") if trees.is_directory(part) else [part]))
     # A running application deletes files meanwhile, such as SQLite's journal.
     sizes = [found.st_size for one in every if not one.is_dir() and (found := files.status(one))]
     return {"name": str(path), "files": len(sizes), "bytes": sum(sizes), "to": to}

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
 from .. import accounts, files, layout, seal
 from ..changes import removal
-from ..gate import aside, purge, written
+from ..gate import aside, moved, purge, written
 from ..gate.hosts import TYPES, Gate
 from ..gate.ledgers import AllLedgers
 from ..host import processes, trees
@@ -44,6 +44,8 @@ class Retirement:
             if ledgers.exists(entry)
         }
         self._users_in_use: dict[str, str] = {}
+        # {link at or in a directory of the stack: where it leads}
+        self._links: dict[Path, Path] = {}
 
     def all(self, server_data: Sequence[Path] = (), keep_data: bool = False) -> None:
         """Remove all that Rabbitry has set up, services first, so that nothing is removed while it is in use.
@@ -64,6 +66,7 @@ class Retirement:
         self.releases()  # once no process is left that runs from them
         self.what_was_written()
         self.directories()
+        self.behind_links()
         self.accounts()
         for entry in self.ledgers.of("definitions"):
             if self.verdict.keeps("package", "rabbitmq-server") and not self.ledgers.began_with_preflight:
@@ -82,10 +85,41 @@ class Retirement:
         """Report the applications' data that would be deleted, and with `keep` move it aside."""
         root = self.ledgers.root
         paths = [path for path in application_data.find(root.parent) if self.gate.made(path)]
+        created = [Path(entry["name"]) for entry in self.ledgers.of("directory") if entry["created"]]
+        behind: dict[Path, list[Path]] = {}
+        for path in (path for path in created if path.parent == root.parent):
+            self._note_links(moved.links(path))
+            is_kept = keep and application_data.is_data(path)
+            behind[path] = [] if is_kept else moved.parts(path, moved.account(self.ledgers, path))
         if keep:
             self.verdict.data = application_data.keep(paths, seal.last(root).get("env", ""), self.check)
         else:
-            self.verdict.data = [application_data.measure(path) for path in paths]
+            self.verdict.data = [application_data.measure(path, "", behind.get(path, ())) for path in paths]
+        for path, parts in behind.items():
+            if application_data.is_data(path) and path.is_symlink() and any(path.glob("*")):
+                where = "" if parts else str(self._links[path])
+                self.verdict.data.append(application_data.measure(path, where, parts))
+            self.gate.whole.update(parts)
+            self.gate.delete_all(parts)
+
+    def _note_links(self, paths: Iterable[Path]) -> None:
+        self._links |= {path: Path(os.path.realpath(path)) for path in paths if path.is_symlink()}
+
+    def behind_links(self) -> None:
+        """Report what is left where the links in the place of the stack's data and directories lead."""
+        # In check mode a link that goes would hide what stays behind it.
+        gone = {
+            self._links[link] / path.name for path in self.gate.gone if (link := path.parent) in self._links
+        }
+        for link, target in sorted(self._links.items()):
+            if target.is_dir():
+                names = [f"`{path.name}`" for path in sorted(target.iterdir()) if path not in gone]
+                why = f"`{link}` led there, and it {f'holds {some(names)}' if names else 'is empty'}"
+                self.verdict.keep({"kind": "directory", "name": str(target)}, why, for_others=True)
+            elif target.exists():
+                self.verdict.keep(
+                    {"kind": "file", "name": str(target)}, f"`{link}` led there", for_others=True
+                )
 
     def server_data(self, usual: Sequence[Path]) -> None:
         """Delete the data and logs of the stack's RabbitMQ and Redis, also where their packages stay.
@@ -93,10 +127,16 @@ class Retirement:
         The next `up` would take what is left at the `usual` paths for somebody else's.
         """
         paths, folders = written.by_servers(self.ledgers, usual)
+        self._note_links([*folders, *written.server_directories(self.ledgers)])
+        self._note_links(Path(entry["name"]) for entry in self.ledgers.of("directory") if entry["created"])
+        self._note_links(link for path in paths for link in moved.links(path))
         self.gate.whole |= paths
         self.gate.single |= folders
         for path in self.gate.delete_all(paths):
             self.verdict.remove({"kind": "data", "name": str(path)})
+        for path in sorted(path for path in paths if path in self.gate.staying or trees.is_mount(path)):
+            why = self.gate.staying.get(path, "is a mount point")
+            self.verdict.keep({"kind": "data", "name": str(path)}, why, for_others=True)
         # The servers' own directories go with their packages.
         self.gate.delete_all(folders - written.server_directories(self.ledgers).keys())
 

@@ -23,7 +23,7 @@ FILES, IMAGES, PROGRAMS = "files", "images", "programs.yaml"
 # Folders that every build context has, if need be empty, since the Dockerfile copies them.
 CONTEXT_FOLDERS = ("application", "certificates", "package", "private")
 # What of a build context may have passwords, and is in no image that runs.
-PRIVATE = ("index.txt", "mirror.txt", "private")
+PRIVATE = ("index.txt", "mirror.txt", "private", "private.sha256")
 # Of a file below this path its whole directory is mounted; of any other file only the file itself.
 CONFIGURATION = PurePosixPath("/etc")
 PLAIN = re.compile(r"[A-Za-z0-9_@%+=:,./-]*\Z")
