@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from rabbitry import report
+from rabbitry import report, tasks  # noqa: F401 - it declares the traits of the commands
 from rabbitry.ansible import playbooks
 from rabbitry.commands.servers.reset import reset
 from rabbitry.commands.setup.destroy import destroy
