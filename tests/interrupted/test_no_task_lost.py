@@ -193,6 +193,17 @@ def test_a_deployment_waits_for_a_long_task_while_new_tasks_flow(shop):
     assert shop.book("begun", "long") == shop.book("shipped", "long") == ["long"]
 
 
+def test_a_task_that_redis_has_delivered_too_often_can_be_sent_again(shop):
+    if shop.broker != "redis-server":
+        pytest.skip("it becomes a dead letter")
+    shop.inv("run", "--", "python", "-c", "import shop; shop.crash.delay('secret')")
+    wait_until(lambda: "given up" in shop.inv("tasks", "--failed", check=False).text, 300, every=3)
+    shop.host.run(["touch", f"{DATA}/secret"])
+    shop.inv("tasks", "--failed", "crash", "--again", "--yes")
+    wait_until(lambda: shop.book("shipped", "secret"), 60, "it has run")
+    assert "'secret'" not in shop.host.run(["journalctl", "--unit", WORKER]).out
+
+
 def cut_with_waiting_tasks(shop, prefix, plain=False):
     shop.host.run(["systemctl", "stop", WORKER], seconds=400)
     shop.start_stream(prefix, plain=plain)

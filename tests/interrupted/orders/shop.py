@@ -46,6 +46,14 @@ def held(self, name, retries=False):
     write("shipped", name)
 
 
+@app.task(acks_late=True, reject_on_worker_lost=True)
+def crash(name):
+    """Kills its process until the file `name` exists."""
+    if not (DATA / name).exists():
+        os._exit(1)
+    write("shipped", name)
+
+
 class WhenTouched(schedules.schedule):
     """Due once for each change of the file `due`."""
 

@@ -73,7 +73,7 @@ class EachPatch:
     def test_redis_has_no_dead_letters_and_a_task_that_always_kills_its_child_fails(self, told):
         why = "given up after 20 returns to the queue"
         assert told["redis"]["seen"] == [20, [["a", why]]]
-        assert f"Task shop.leak[a] {why}: (1,) {{}}" in told["redis"]["log"]
+        assert f"Task shop.leak[a] {why}" in told["redis"]["log"]
 
     def test_the_loader_gives_its_defaults_at_each_reading_of_settings(self, told):
         assert told["settings_read_twice"]["seen"] == [["default", "tasks"], ["math", "tasks"]]

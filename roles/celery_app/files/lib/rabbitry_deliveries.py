@@ -7,6 +7,7 @@ import os
 from collections import Counter
 from typing import Any
 
+import rabbitry_outcomes
 from celery.app.task import Task
 from celery.exceptions import Reject
 from celery.utils.imports import symbol_by_name
@@ -40,15 +41,17 @@ def limit_deliveries(worker: Any) -> None:
             super().reject(requeue and before < DELIVERIES, *args, **options)
 
         def may_return(self) -> bool:
-            """Count the task; one that came back too often fails, with its arguments in the log."""
+            """Count the task; one that came back too often fails, and is saved or becomes a dead letter."""
             given_back[self.id] += 1
             if given_back[self.id] <= DELIVERIES:
                 return True
             del given_back[self.id]
-            why = f"given up after {DELIVERIES} returns to the queue"
-            logger.error("Task %s[%s] %s: %s %s", self.name, self.id, why, self.argsrepr, self.kwargsrepr)
+            error = RuntimeError(f"given up after {DELIVERIES} returns to the queue")
+            logger.error("Task %s[%s] %s", self.name, self.id, error)
+            if is_redis:
+                rabbitry_outcomes.fail(self.task, self.id, error)
             self.task.backend.mark_as_failure(
-                self.id, RuntimeError(why), request=self._context, store_result=self.store_errors
+                self.id, error, request=self._context, store_result=self.store_errors
             )
             return False
 

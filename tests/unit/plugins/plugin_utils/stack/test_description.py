@@ -18,6 +18,7 @@ GIVEN: dict[str, Any] = {
     "broker": broker_kind("rabbitmq"),
     "managed": [],
     "default_logins": False,
+    "own_flushing": False,
     "management_host": "127.0.0.1",
     "env": "local",
     "runs_on": "hosts",
