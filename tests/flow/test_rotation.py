@@ -54,10 +54,9 @@ ROTATIONS = [
     Rotation("app", "app", "amqp", frozenset({WORKER, BEAT, FLOWER})),
     # So does Redis, which takes both until the others, who have it from there too, have changed over.
     Rotation("redis", "default", "redis", frozenset({WORKER, BEAT, FLOWER})),
-    # Only Flower asks the management API; it has both of these in flowerconfig.py.
-    Rotation("monitor", "monitor", "http://127.0.0.1:15672/api/whoami", frozenset({FLOWER})),
     Rotation("flower", "flower", "http://127.0.0.1:5555/", frozenset({FLOWER})),
-    # No service is the administrator: commands log in anew each time.
+    # No service of the application has these two.
+    Rotation("monitor", "monitor", "http://127.0.0.1:15672/api/whoami"),
     Rotation("admin", "admin", "http://127.0.0.1:15672/api/whoami"),
 ]
 LOGIN = """\

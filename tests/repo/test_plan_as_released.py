@@ -13,6 +13,9 @@ from tests.unit.shared.playbooks.planned_inventories import CASES, IMAGE, given
 
 pytestmark = pytest.mark.ci
 
+# That release let one application's logins open the data of another: see plan/test_accounts.py.
+LOGINS = ("rabbitmq_users", "flower_broker_api_user", "flower_broker_api_password")
+
 
 @pytest.mark.parametrize(
     "case",
@@ -31,7 +34,7 @@ def test_roles_and_commands_get_what_they_got(case: str, tmp_path: Path) -> None
         for part, values in was.items()
         for name, value in values.items()
         # This one only tells the controller where to save a report.
-        if value != now[part].get(name) and name != "celery_app_facts"
+        if value != now[part].get(name) and name != "celery_app_facts" and name not in LOGINS
     }
     assert differing == {}
 

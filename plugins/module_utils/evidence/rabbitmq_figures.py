@@ -239,7 +239,7 @@ def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
     vhosts = [app.vhost for app in question.stack.apps]
     same_node = (broker.amqp for broker in question.stack.brokers if broker.management == end)
     amqp = next(same_node, question.stack.endpoints.amqp)
-    connect = functools.partial(_as_monitor, question, amqp) if amqp else None
+    connect = functools.partial(_for_counting, question, amqp) if amqp else None
     answer = by_api(question.management(end, "monitor", TIMEOUT), vhosts, question.stack.apps, connect)
     try:
         if amqp:
@@ -253,8 +253,15 @@ def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
     return answer
 
 
-def _as_monitor(question: Question, end: Endpoint, vhost: str) -> Connection:
-    login = question.login("monitor")
+def _for_counting(question: Question, end: Endpoint, vhost: str) -> Connection:
+    """Log in as the application, if this host has its password: the monitor has no right to any queue, and
+    newer brokers ask for one before they count.
+    """
+    accounts = (app.account for app in question.stack.apps if app.vhost == vhost)
+    known = (
+        (one.username, question.secrets[one.secret]) for one in accounts if one.secret in question.secrets
+    )
+    login = next(known, None) or question.login("monitor")
     return Connection(end.host, end.port, *login, vhost, timeout=TIMEOUT, context=question.context(end))
 
 
@@ -273,7 +280,7 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
         short = [queue for queue in own if not is_listed or 0 < workers[queue["name"]] != queue["consumers"]]
         if not short:
             continue
-        with _as_monitor(question, end, vhost) as connection:
+        with _for_counting(question, end, vhost) as connection:
             for queue in short:
                 _, counted = connection.count(queue["name"]) or (0, 0)
                 listed = queue["consumers"] if is_listed else counted

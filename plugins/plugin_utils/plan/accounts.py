@@ -28,6 +28,8 @@ class Accounts:
     """Everything that `./inv secrets` prints."""
     in_use: dict[str, str]
     """What the next run has to know of this one."""
+    is_shared: bool
+    """Whether the servers have the data of several applications."""
 
 
 def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
@@ -50,6 +52,7 @@ def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
     return Accounts(
         users={account: user for account, (user, _) in logins.items()},
         passwords=passwords,
+        is_shared=len(apps) > 1,
         broker_users=broker_users,
         of_services=of_services,
         secrets=of_services | applications.app_secret_keys(apps) | rabbitmq_entries.secrets(broker_users),

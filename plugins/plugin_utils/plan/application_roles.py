@@ -227,6 +227,8 @@ def _settings(servers: Servers, app: App, *, events: bool) -> SettingsDocument:
 def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
     task_events = servers.inputs.overrides.flower_task_events
     api = servers.management.url(servers.brokers_for_clients[0] if servers.rabbitmq_on else "")
+    # The login in the URL of a managed broker's API may open every virtual host.
+    is_given = "brokers" in servers.managed and not accounts.is_shared
     return Flower(
         bind=servers.bind,
         # Flower has one port, so it speaks TLS only when all servers do.
@@ -236,7 +238,7 @@ def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
         password=accounts.passwords["flower"],
         ca_file=_trusted_file(servers, app),
         broker_api=f"{api}/api/" if api else "",
-        broker_api_user=accounts.users["monitor"],
-        broker_api_password=accounts.passwords["monitor"],
+        broker_api_user=accounts.users["monitor"] if is_given else app["user"],
+        broker_api_password=accounts.passwords["monitor"] if is_given else app["password"],
         wait_for=servers.wait_for,
     )

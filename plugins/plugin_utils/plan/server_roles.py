@@ -64,7 +64,11 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
     own_node = cluster_nodes.node_name(decisions.stack_address, servers.is_clustered)
     topology = applications.apps_topology(apps, decisions.stack_dead_letter_limit)
     vhosts = [*applications.app_vhosts(apps), *decisions.stack_vhosts]
-    users = [*applications.app_users(apps), *accounts.broker_users]
+    users = applications.app_users(apps)
+    for app, user in zip(apps, users, strict=True):
+        # Flower asks the management API for the lengths of the queues. It shows no other virtual host.
+        user["tags"] = ["management"] if app["flower"] else []
+    users += accounts.broker_users
     if decisions.stack_default_logins:
         vhosts += [] if GUEST_VHOST in (vhost["name"] for vhost in vhosts) else [{"name": GUEST_VHOST}]
         guest = {"name": GUEST, "password": GUEST, "tags": [], "permissions": entries.on_all([GUEST_VHOST])}
@@ -112,7 +116,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
 
 
 def _own_users(servers: Servers, vhosts: Sequence[Definition]) -> list[Definition]:
-    """Return the stack's own two RabbitMQ users: the administrator, and the monitor, which may only read."""
+    """Return the stack's own two RabbitMQ users: the administrator, and the monitor for figures."""
     decisions, names = servers.decisions, [vhost["name"] for vhost in vhosts]
     return [
         {
@@ -125,7 +129,7 @@ def _own_users(servers: Servers, vhosts: Sequence[Definition]) -> list[Definitio
             "name": decisions.stack_monitor_user,
             "password": decisions.stack_monitor_password,
             "tags": ["monitoring"],
-            "permissions": entries.on_all(names, configure="^$", write="^$"),
+            "permissions": entries.on_all(names, configure="^$", write="^$", read="^$"),
         },
     ]
 
