@@ -275,6 +275,13 @@ class Stack:
     """Whether the user's `redis_settings` decide when Redis flushes."""
     found: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether `dev` found the managed servers; without a Redis its port is 0."""
+    own_logins: tuple[str, ...] = field(default=(), metadata=ONLY_IF_SET)
+    """The roles for which each application has an account of its own."""
+
+    def account_of(self, app: App, role: str) -> Account:
+        """The account for `flower` or `redis` that an application's services have."""
+        shared = self.accounts[role]
+        return Account(shared.username, f"{role}/{app.name}") if role in self.own_logins else shared
 
     @property
     def kinds(self) -> list[abilities.Kind]:

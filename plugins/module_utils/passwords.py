@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hmac
 import json
 from collections.abc import Mapping
 from pathlib import Path
@@ -12,6 +13,13 @@ from . import files, ledger
 SCHEMA = 1
 # Ledgers of earlier versions take every file whose name does not begin with `seal` for an owner's.
 NAME = "seal.passwords.json"
+
+
+def derived(password: str, name: str) -> str:
+    """The password of the application `name` for a server. It tells nothing of the stack's `password` for
+    that server, and changes with it.
+    """
+    return hmac.new(password.encode(), name.encode(), "sha256").hexdigest()[:32]
 
 
 def put(passwords: Mapping[str, Any], root: Path = ledger.ROOT) -> None:

@@ -302,7 +302,7 @@ class Clients:
         flower = self.stack.app.flower
         if flower is None:
             raise ValueError(f"the application `{name}` has no Flower")
-        account = self.stack.accounts["flower"]
+        account = self.stack.account_of(self.stack.app, "flower")
         credentials = (account.username, self.password(account)) if login else ("", "")
         place, context = self._address(f"flower/{name}"), self._context(f"flower/{name}")
         return get(place, f"{flower.path}{path}", *credentials, context)

@@ -21,7 +21,7 @@ def counted(checkout: Checkout, apps: Mapping[str, Mapping[str, object]], task: 
     model = json.loads(host.read(f"{CLONE}/.state/local/stack.json"))
     flowers = {app["name"]: app["flower"] for app in model["apps"]}
     outcomes = json.loads(checkout.inv("status", "--all", "--json", check=False).out)["tasks"]
-    login = "flower:" + checkout.inv("secrets", "flower").out.strip()
+    secrets = json.loads(host.read(f"{CLONE}/.state/local/secrets.json"))
     for name, keys in apps.items():
         if keys.get("task_outcomes", True):
             own = (one for one in outcomes if (one["app"], one["task"]) == (name, task))
@@ -31,6 +31,7 @@ def counted(checkout: Checkout, apps: Mapping[str, Mapping[str, object]], task: 
             for word in ("received", "succeeded"):
                 counts[f"`{word}` in the log of {name}"] = len(re.findall(rf"Task {task}\[\S+\] {word}", log))
         if "flower" in keys["task_records"]:
+            login = "flower:" + secrets.get(f"flower/{name}", secrets["flower"])
             metrics = host.script(FETCH.format(login=login, port=flowers[name]["port"]))
             events = re.findall(
                 rf'flower_events_total\{{task="{task}",type="task-succeeded".*\}} (\S+)', metrics

@@ -5,6 +5,8 @@ That release derived everything in its wiring.yml, which is taken from the histo
 
 from __future__ import annotations
 
+import json
+import re
 from pathlib import Path
 
 import pytest
@@ -17,6 +19,16 @@ pytestmark = pytest.mark.ci
 LOGINS = ("rabbitmq_users", "flower_broker_api_user", "flower_broker_api_password")
 
 
+def with_shared_logins(now):
+    """Put the stack's logins for Redis and Flower in the place of each application's own."""
+    secrets, text = now["documents"]["in-use.json"], json.dumps(now)
+    for name in (name for name in secrets if name.startswith(("redis/", "flower/"))):
+        server, _, app = name.partition("/")
+        text = text.replace(f', "{name}": "{secrets[name]}"', "").replace(f"//rabbitry-{app}:", "//:")
+        text = text.replace(secrets[name], secrets[server])
+    return json.loads(re.sub(r', "own_logins": \[.*?\]', "", text))
+
+
 @pytest.mark.parametrize(
     "case",
     [pytest.param(case, marks=[pytest.mark.long] if number > 1 else []) for number, case in enumerate(CASES)],
@@ -24,6 +36,7 @@ LOGINS = ("rabbitmq_users", "flower_broker_api_user", "flower_broker_api_passwor
 def test_roles_and_commands_get_what_they_got(case: str, tmp_path: Path) -> None:
     # The release comes first and leaves its passwords and certificates, as on a user's machine.
     was, now = given(tmp_path, case, released=True), given(tmp_path, case, released=False)
+    now = with_shared_logins(now)
     assert was.keys() == now.keys() and len(was["documents"]) == 4
     assert now["documents"]["compose"].pop("RABBITRY_RABBITMQ_IMAGE") == IMAGE
     assert all(

@@ -90,8 +90,8 @@ class ContainedExample(Example):
         return port
 
     def flower(self, path: str, body: str = "") -> Any:
-        secret = str(self.checkout.environment.state / "secrets/flower")
-        words = [f"http://127.0.0.1:{self.flower_port}{path}", body, secret]
+        secret = str(self.checkout.environment.state / "secrets.json")
+        words = [f"http://127.0.0.1:{self.flower_port}{path}", body, secret, self.vhost]
         return json.loads(run([sys.executable, "-c", ASK, *words], seconds=30).out)
 
     def node(self, worker: str) -> str:

@@ -19,8 +19,9 @@ UP, SMOKE = 600, 120
 
 # Arguments: the address, what is posted if anything, the file with the password.
 ASK = """\
-import base64, pathlib, sys, urllib.request
-password = pathlib.Path(sys.argv[3]).read_text().strip()
+import base64, json, pathlib, sys, urllib.request
+known = json.loads(pathlib.Path(sys.argv[3]).read_text())
+password = known.get(f"flower/{sys.argv[4]}", known["flower"])
 login = base64.b64encode(f"flower:{password}".encode()).decode()
 request = urllib.request.Request(sys.argv[1], sys.argv[2].encode() or None)
 request.add_header("Authorization", f"Basic {login}")
@@ -65,8 +66,8 @@ class Example:
 
     def flower(self, path: str, body: str = "") -> Any:
         """What its Flower answers to its user, as JSON."""
-        secret = f"{CLONE}/.state/{ENVIRONMENT}/secrets/flower"
-        return self.host.script(ASK, f"http://127.0.0.1:{self.flower_port}{path}", body, secret)
+        secret = f"{CLONE}/.state/{ENVIRONMENT}/secrets.json"
+        return self.host.script(ASK, f"http://127.0.0.1:{self.flower_port}{path}", body, secret, self.vhost)
 
     def node(self, worker: str) -> str:
         """What Celery calls one of its workers."""

@@ -350,7 +350,7 @@ stack_monitor_password: "{{ lookup('ansible.builtin.password', stack_state_dir ~
 stack_redis_password: >-
   {{ (stack_backend_url | rabbitry.stack.managed_server).password
     or lookup('ansible.builtin.password', stack_state_dir ~ '/secrets/redis length=32 chars=ascii_letters,digits') }}
-# The password for Flower.
+# The password for Flower; with several applications, each gets its own from it.
 stack_flower_password: "{{ lookup('ansible.builtin.password', stack_state_dir ~ '/secrets/flower length=32 chars=ascii_letters,digits') }}"
 # The secret with which RabbitMQ nodes authenticate to each other. A single broker makes its own.
 stack_erlang_cookie: >-

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ...module_utils.passwords import derived
 from ..schema.app_types import App
 from ..schema.value_types import Definition
 from ..stack import apps as applications
@@ -28,8 +29,12 @@ class Accounts:
     """Everything that `./inv secrets` prints."""
     in_use: dict[str, str]
     """What the next run has to know of this one."""
-    is_shared: bool
-    """Whether the servers have the data of several applications."""
+    own_logins: list[str]
+    """The accounts of which each application has its own; none while the stack has only had one."""
+
+    def password_of(self, app: App, account: str) -> str:
+        """The password for `flower` or `redis` that an application's services get."""
+        return self.of_services.get(f"{account}/{app['label']}", self.passwords[account])
 
 
 def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
@@ -48,17 +53,33 @@ def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
     passwords = {account: password for account, (_, password) in logins.items()}
     generated = servers.inputs.stored.user_passwords
     broker_users = rabbitmq_entries.users(decisions.stack_users, generated, apps[0]["vhost"])
+    own_logins = ["flower"] if _has_had_several(servers, apps) else []
     of_services = passwords | applications.app_secrets(apps)
+    of_services |= {
+        f"{account}/{app['label']}": derived(passwords[account], app["label"])
+        for account in own_logins
+        for app in apps
+    }
     return Accounts(
         users={account: user for account, (user, _) in logins.items()},
         passwords=passwords,
-        is_shared=len(apps) > 1,
+        own_logins=own_logins,
         broker_users=broker_users,
         of_services=of_services,
         secrets=of_services | applications.app_secret_keys(apps) | rabbitmq_entries.secrets(broker_users),
         in_use=of_services
         | ({"stack_tls": str(decisions.stack_tls)} if servers.clients_use_tls else {})
         | ({"stack_default_logins": "true"} if decisions.stack_default_logins else {}),
+    )
+
+
+def _has_had_several(servers: Servers, apps: Sequence[App]) -> bool:
+    """The last application keeps its own logins: its clients have them, and the others' data is there."""
+    stored = servers.inputs.stored
+    return (
+        len(apps) > 1
+        or len({*stored.databases}) > 1
+        or any(name.startswith("flower/") for name in stored.in_use)
     )
 
 

@@ -228,14 +228,14 @@ def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
     task_events = servers.inputs.overrides.flower_task_events
     api = servers.management.url(servers.brokers_for_clients[0] if servers.rabbitmq_on else "")
     # The login in the URL of a managed broker's API may open every virtual host.
-    is_given = "brokers" in servers.managed and not accounts.is_shared
+    is_given = "brokers" in servers.managed and not accounts.own_logins
     return Flower(
         bind=servers.bind,
         # Flower has one port, so it speaks TLS only when all servers do.
         reach=servers.reach if servers.tls_only else "",
         certificate=servers.inputs.stored.certificate if servers.tls_only else {},
         task_events="flower" in app["task_records"] if task_events is None else task_events,
-        password=accounts.passwords["flower"],
+        password=accounts.password_of(app, "flower"),
         ca_file=_trusted_file(servers, app),
         broker_api=f"{api}/api/" if api else "",
         broker_api_user=accounts.users["monitor"] if is_given else app["user"],

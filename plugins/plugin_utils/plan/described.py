@@ -56,6 +56,7 @@ def stack(servers: Servers, accounts: Accounts) -> DescribedStack:
         "default_logins": decisions.stack_default_logins,
         "own_flushing": isinstance(own, Mapping) and not {"appendonly", "appendfsync"}.isdisjoint(own),
         "users": accounts.users,
+        "own_logins": accounts.own_logins,
     }
 
 

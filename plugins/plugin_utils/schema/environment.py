@@ -110,7 +110,10 @@ GENERATED = {
         secret=True,
     ),
     "stack_flower_password": Setting(
-        "the password for Flower", f"{{{{ {_generated('flower')} }}}}", form="ascii password", secret=True
+        "the password for Flower; with several applications, each gets its own from it",
+        f"{{{{ {_generated('flower')} }}}}",
+        form="ascii password",
+        secret=True,
     ),
     "stack_erlang_cookie": Setting(
         "the secret with which RabbitMQ nodes authenticate to each other",

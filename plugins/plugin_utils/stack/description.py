@@ -63,6 +63,7 @@ class DescribedStack(TypedDict):
     default_logins: bool
     own_flushing: bool
     users: dict[str, str]
+    own_logins: list[str]
 
 
 class DescribedHost(TypedDict):
@@ -106,7 +107,7 @@ def stack_description(
     dead_letter_limit and default_logins may be left out; raises KeyError for another one that is missing.
     """
     # Callers of the filter may leave these keys out.
-    decisions = {"alerts": {}, "dead_letter_limit": 0, "default_logins": False, **decisions}
+    decisions = {"alerts": {}, "dead_letter_limit": 0, "default_logins": False, "own_logins": [], **decisions}
     hosts = [{"nodes": [], "monitors": False, "backup": False, **host} for host in hosts]
     apps = [with_optional_keys(app) for app in apps]
     # Ansible passes the hosts in no fixed order.
@@ -165,6 +166,7 @@ def stack_description(
         metrics=decisions["metrics"],
         default_logins=decisions["default_logins"],
         own_flushing=decisions.get("own_flushing", False),
+        own_logins=tuple(decisions["own_logins"]),
     )
     # Only the thresholds that the inventory sets are written.
     return {**as_data(stack), "alerts": dict(decisions["alerts"])}

@@ -25,6 +25,9 @@ def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as
         _fetch(environment)
         return
     known_secrets = read(environment)
+    if name == "flower" and (stack := Stack.saved(environment.stack)):
+        meant = next((app for app in stack.apps if app.name == environment.app()), stack.app)
+        name = stack.account_of(meant, name).secret
     if name and name not in known_secrets:
         raise StackError(f"no secret `{name}`; known: {listed(sorted(known_secrets))}", "./inv secrets")
     if name:
@@ -37,8 +40,11 @@ def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as
     users = {account.secret: account.username for account in accounts}
     # Without RabbitMQ nobody asks for the passwords of its accounts.
     unused = set() if stack.has_amqp else set(users) - {"redis", "flower"}
+    own = (stack.account_of(app, role) for app in stack.apps for role in stack.own_logins)
+    users |= {account.secret: account.username for account in own}
+    unused |= {"flower"} & {*stack.own_logins}
     for app in scope.other_apps(environment, stack):
-        unused |= {app.account.secret, f"secret_key/{app.name}"}
+        unused |= {app.account.secret, *(f"{kind}/{app.name}" for kind in ("secret_key", *stack.own_logins))}
     shown = sorted(known_secrets.keys() - unused)
     found = {known: users.get(known) or known.partition("/")[2] for known in shown}
     if as_json:

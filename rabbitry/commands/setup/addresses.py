@@ -86,7 +86,7 @@ def rows(stack: Stack) -> list[tuple[str, ...]]:
                 with_app_name("Flower", app),
                 f"http{_tls_suffix(app.flower)}://{{}}{app.flower.path}/",
                 app.flower,
-                accounts["flower"],
+                stack.account_of(app, "flower"),
             )
             for app in stack.apps
             if app.flower

@@ -99,9 +99,10 @@ def given(
     # As the hosts of that release say of each application.
     labels = ["app", *re.findall(r"name: ([\w-]+)", variables)]
     (folder / ".state/shop").mkdir(parents=True, exist_ok=True)
-    (folder / ".state/shop/applications.json").write_text(
-        json.dumps({one: {"defaults": defaults} for one in labels})
-    )
+    facts: dict[str, dict[str, object]] = {one: {"defaults": defaults} for one in labels}
+    for db, name in enumerate(labels[1:] if "stack_apps" in variables else ()):
+        facts[name]["db"] = db
+    (folder / ".state/shop/applications.json").write_text(json.dumps(facts))
     host = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann") if case == "Mac" else layout.LINUX
     engine = {"files": 70000, "brokers": {"rabbitry-shop": IMAGE}}
     probed = {"supervisor": "systemd", "layout": host.facts(), "engine": engine}

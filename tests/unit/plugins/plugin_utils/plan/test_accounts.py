@@ -30,3 +30,21 @@ def test_the_monitor_reads_no_queue_and_only_a_user_with_flower_may_ask_the_api(
     }
     assert {right["read"] for right in users["monitor"]["permissions"]} == {"^$"}
     assert (users["shop"]["tags"], users["blog"]["tags"]) == (["management"], [])
+
+
+def test_each_flower_has_its_own_password_which_changes_with_the_stacks():
+    made = planned(stack_apps=TWO, stack_flower_password="of-stack")
+    shop, blog = (made.by_app[name].flower.password for name in ("shop", "blog"))
+    assert shop != blog and made.accounts.secrets["flower/blog"] == blog
+    text = given_to("blog", stack_flower_password="of-stack")
+    assert blog in text and shop not in text and "of-stack" not in text
+    assert blog not in given_to("blog", stack_flower_password="another")
+
+
+@pytest.mark.parametrize(
+    ("stored", "is_own"),
+    [({}, False), ({"databases": [1, 2]}, True), ({"in_use": {"flower/shop": "x"}}, True)],
+)
+def test_one_application_has_the_stacks_logins_unless_it_has_had_a_neighbour(stored, is_own):
+    made = planned(stack_apps=TWO[:1], stack_flower_password="of-stack", stored=stored)
+    assert (made.by_app["shop"].flower.password != "of-stack") is is_own

@@ -19,6 +19,7 @@ GIVEN: dict[str, Any] = {
     "managed": [],
     "default_logins": False,
     "own_flushing": False,
+    "own_logins": [],
     "management_host": "127.0.0.1",
     "env": "local",
     "runs_on": "hosts",
