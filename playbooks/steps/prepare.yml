@@ -87,11 +87,12 @@
     # With new settings the applications were imported again, and may have told more.
     - name: Find the brokers that may lack the applications' queues
       ansible.builtin.group_by:
-        key: rabbitry_rabbitmq
+        key: rabbitry_{{ stack_broker }}
       changed_when: false
       when:
-        - (rabbitry_refit.broker or rabbitry_refit.settings) and 'brokers' in rabbitry_plan.groups
-        - "'rabbitmq' not in ansible_facts.rabbitry.excluded | default([])"
+        - rabbitry_refit.broker or rabbitry_refit.settings
+        - "'brokers' in rabbitry_plan.groups or (stack_broker == 'redis' and rabbitry_plan.redis.users | length > 0)"
+        - stack_broker not in ansible_facts.rabbitry.excluded | default([])
 
 # This needs no package, and those of the servers may still be on their way.
 - name: Tools on PATH

@@ -9,6 +9,6 @@ DOCUMENTATION:
     differs.
 
     `roles` is whatever a role is given, `settings` the applications' own files, with which they must be
-    imported again, and `broker` what the role rabbitmq is given.
+    imported again, and `broker` what the roles rabbitmq and redis are given.
 EXAMPLES: |
   {{ before | rabbitry.stack.plan_differences(after) }}

@@ -5,3 +5,8 @@ GUEST, GUEST_VHOST = "guest", "/"
 REDIS_USER = "rabbitry"
 # What that user `default` may do, as rules of an ACL: nothing administrative, nothing to several databases.
 REDIS_RULES = ("on", "nopass", "~*", "&*", "+@all", "-@admin", "-flushall", "-swapdb", "-migrate")
+
+
+def redis_user_of(application: str) -> str:
+    """The Redis user of an application that shares a stack with others."""
+    return f"{REDIS_USER}-{application}"

@@ -103,6 +103,7 @@ class Facts(TreeOptions, total=False):
     declared: Any
     replicates: bool
     default_login: bool
+    acl: str
     # The broker's plugins.
     running: list[str]
 

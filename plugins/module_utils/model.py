@@ -11,6 +11,7 @@ from typing import Self
 from urllib.parse import quote
 
 from . import abilities
+from .default_logins import redis_user_of
 from .from_json import ONLY_IF_SET, build
 from .model_settings import PLAIN, AlertLimits, Change, Client, SmokeTask
 
@@ -281,7 +282,8 @@ class Stack:
     def account_of(self, app: App, role: str) -> Account:
         """The account for `flower` or `redis` that an application's services have."""
         shared = self.accounts[role]
-        return Account(shared.username, f"{role}/{app.name}") if role in self.own_logins else shared
+        username = redis_user_of(app.name) if role == "redis" else shared.username
+        return Account(username, f"{role}/{app.name}") if role in self.own_logins else shared
 
     @property
     def kinds(self) -> list[abilities.Kind]:

@@ -48,6 +48,11 @@ options:
     description: Whether the user C(default) needs no password. O(password) is then the user C(rabbitry)'s.
     type: bool
     default: false
+  users:
+    description: The lines of an ACL for the users of applications. Those of removed applications are deleted.
+    type: str
+    default: ""
+    no_log: true
   settings: {description: Text of Redis' configuration file., type: str, required: true}
   replicates:
     description: Whether this Redis has a master, or may get one, to which it logs in with the same password.
@@ -109,6 +114,7 @@ def run(module: AnsibleModule) -> Outcome:
         keep_former=params["keep_former"],
         replicates=params["replicates"],
         default_login=params["default_login"],
+        users=params["users"],
     )
     if module.check_mode:
         return server.predict()
@@ -119,6 +125,8 @@ def run(module: AnsibleModule) -> Outcome:
         facts["replicates"] = True
     if params["default_login"]:
         facts["default_login"] = True
+    if params["users"]:
+        facts["acl"] = params["users"]
     ledger.record("settings", "redis", **facts)
     ledger.save()
     return outcome

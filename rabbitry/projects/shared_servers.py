@@ -84,7 +84,7 @@ def _logins(environment: Environment, stack: Stack) -> dict[str, str]:
         in_use = json.loads(environment.in_use.read_bytes())
     except (OSError, ValueError):
         return {}
-    redis = f"{stack.endpoints.redis} {in_use.get('stack_tls')} {in_use.get('redis')}"
+    redis = f"{stack.endpoints.redis} {in_use.get('stack_tls')} {in_use.get('redis')} {stack.own_logins}"
     return {VARIABLE: "on" if VARIABLE in in_use else "off", "redis": files.digest(redis.encode())}
 
 

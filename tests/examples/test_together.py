@@ -28,8 +28,7 @@ WITHOUT = """\
 import pathlib, sys, yaml
 path = pathlib.Path(sys.argv[1])
 apps = yaml.safe_load(path.read_text())["stack_apps"]
-kept = [{**app, "db": place, "flower_port": 5555 + place} for place, app in enumerate(apps)]
-path.write_text(yaml.safe_dump({"stack_apps": [app for app in kept if app["name"] != sys.argv[2]]}))
+path.write_text(yaml.safe_dump({"stack_apps": [app for app in apps if app["name"] != sys.argv[2]]}))
 """
 
 

@@ -39,7 +39,7 @@ EXCEPTIONS = {
         placement/place.py absent
         rabbitmq/broker.py close_connection delete send
         rabbitmq/prune.py carry_out
-        redis/settings.py _set_users
+        redis/settings.py _changes_of_app_users _set_users
         services/power_cut.py _finish_first_start
         services/supervisor.py remove
         shell_path/directories.py _undo_file undo

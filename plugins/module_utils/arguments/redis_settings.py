@@ -13,6 +13,7 @@ ARGUMENTS: Spec = {
     'former_password': {'type': 'str', 'default': '', 'no_log': True},
     'keep_former': {'type': 'bool', 'default': False},
     'default_login': {'type': 'bool', 'default': False},
+    'users': {'type': 'str', 'default': '', 'no_log': True},
     'settings': {'type': 'str', 'required': True},
     'replicates': {'type': 'bool', 'default': False},
     'restart': {'type': 'list', 'elements': 'str', 'default': []},

@@ -12,8 +12,9 @@ from pathlib import Path
 from typing import Any, Self
 
 from .. import tls
-from ..default_logins import REDIS_RULES, REDIS_USER
+from ..default_logins import REDIS_RULES, REDIS_USER, redis_user_of
 from ..errors import HintedError
+from ..passwords import derived
 from . import client
 from .client import NotReady, Refused, Session, context_of, wait
 
@@ -136,6 +137,9 @@ LOGIN = Difference(f"login of user {USER}", "refused", "as declared")
 # Its value is a password and is not shown.
 MASTER_LOGIN = Difference("masterauth", "another", "as declared")
 ACCESS = Difference(f"rules of user {USER}", "others", "as declared")
+APP_USERS = Difference("users of the applications", "others", "as declared")
+# The rules of an application's user that every release of Redis lists as they were given.
+COMPARED = ("on", "off", "nopass", "#", "&", "+select|", "-select", "-@admin")
 CERTIFICATE = Difference("certificate", "another", "as declared")
 PEM_END = "-----END CERTIFICATE-----"
 # Redis' errors for a wrong password, a disabled user, and a user without permission to read settings.
@@ -167,6 +171,7 @@ class Server:
     With `replicates` it also needs the password to log in to its master. With the `former` password a new one
     can be set without a restart; `keep_former` keeps both valid. With `default_login` clients need no
     password, and the stack's is that of REDIS_USER; `keep_former` then keeps the former user's login valid.
+    `users` are the lines of an ACL for the applications.
     """
 
     host: str
@@ -179,13 +184,14 @@ class Server:
     keep_former: bool = False
     replicates: bool = False
     default_login: bool = False
+    users: str = ""
 
     @classmethod
     def of(cls, entry: Mapping[str, Any], password: str) -> Self:
         """Build a Server from its ledger entry. It cannot restart Redis, so use it for `predict` only."""
         place = {"host": entry["host"], "port": entry["port"], "declared": entry["declared"]}
         place |= {name: bool(entry.get(name)) for name in ("replicates", "default_login")}
-        return cls(**place, password=password, timeout=0, restart=_no_restart)
+        return cls(**place, password=password, users=entry.get("acl", ""), timeout=0, restart=_no_restart)
 
     @cached_property
     def _context(self) -> ssl.SSLContext | None:
@@ -259,11 +265,31 @@ class Server:
         shown = session.certificate or self._served_certificate()
         if shown and shown != self._certificate():
             changes.append(CERTIFICATE)
+        if self._changes_of_app_users(users):
+            changes.append(APP_USERS)
         # Last, since the session may lose its rights by this change.
         if not self._has_declared_users(users):
             changes.append(ACCESS)
         ours = {self._user, USER, *([REDIS_USER] if self._has_password(users.get(REDIS_USER, [])) else [])}
+        ours |= {*self._of_apps(users), *(line.split()[1] for line in self.users.splitlines())}
         return Outcome(changes, undeclared=[f"user `{name}`" for name in users if name not in ours])
+
+    def _of_apps(self, users: Mapping[str, Sequence[str]]) -> list[str]:
+        """The `users` that the stack has made for applications, which their passwords show."""
+        passwords = (self.password, self.former or self.password)
+        return [name for name in users if any(_app_password(name, one) in users[name] for one in passwords)]
+
+    def _changes_of_app_users(self, users: Mapping[str, Sequence[str]]) -> list[list[str]]:
+        """The arguments of ACL that give the applications' users their rules, and delete the rest."""
+        changes = []
+        declared = {words[1]: words[2:] for words in map(str.split, self.users.splitlines())}
+        for name, rules in declared.items():
+            if self.keep_former and self.former:
+                rules.insert(0, _app_password(name, self.former))
+            if _compared(rules) != _compared(users.get(name, [])):
+                changes.append(["SETUSER", name, "reset", *rules])
+        left = [name for name in self._of_apps(users) if name not in declared]
+        return changes + ([["DELUSER", *left]] if left and not self.keep_former else [])
 
     @property
     def _user(self) -> str:
@@ -323,6 +349,9 @@ class Server:
         try:
             if change is ACCESS:
                 self._set_users(session)
+            elif change is APP_USERS:
+                for arguments in self._changes_of_app_users(_users(session)):
+                    session.call("ACL", *arguments)
             else:
                 session.call(*words)
         except Refused:
@@ -344,6 +373,15 @@ def _users(session: Session) -> dict[str, list[str]]:
     """{user: its rules} of the running server."""
     listed = session.call("ACL", "LIST")
     return acl_rules([str(line) for line in listed] if isinstance(listed, list) else [])
+
+
+def _app_password(user: str, password: str) -> str:
+    """The ACL rule with the password that an application's `user` gets from the stack's `password`."""
+    return fingerprint(derived(password, user.removeprefix(redis_user_of(""))))
+
+
+def _compared(rules: Sequence[str]) -> set[str]:
+    return {word for rule in rules if (word := rule.strip("()")).startswith(COMPARED)}
 
 
 def _no_restart() -> None:

@@ -17,7 +17,7 @@ from ...module_utils.layout import SAMPLE_MODULE
 from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
 from .. import dry_state
 from ..locked_folder import locked
-from ..passwords import IN_USE, NUMBERS, SECRETS, lacks_numbers
+from ..passwords import IN_USE, NUMBERS, SECRETS, lacks_numbers, read_history
 from ..schema.stack_types import AppEntry, StackVariables
 from ..stack import application_facts, brokers
 from ..stack.apps import ONLY, OWN_KEYS
@@ -53,6 +53,12 @@ class Numbers:
     entries: list[AppEntry]
     only_db: int
     records: dict[str, Record]
+    of_projects: Collection[int] = ()
+
+    @property
+    def reserved(self) -> list[int]:
+        """The databases of the projects, and those that applications have left."""
+        return [*self.of_projects, *(db for record in self.records.values() for db in record.former)]
 
     @property
     def lacks_first(self) -> str:
@@ -118,7 +124,8 @@ def of_state(stack: StackVariables, state: Path) -> Numbers:
     with_keys = {db for one in facts.values() for db in one.get("with_keys", ())}
     if (sample := facts.get(ONLY, {})).get("module") == SAMPLE_MODULE:
         with_keys -= set(given_databases(sample.get("db", 0), True))
-    return give(stack, read(state), [project.db for project in projects.recorded(state)], with_keys)
+    of_projects = [project.db for project in projects.recorded(state)]
+    return give(stack, read(state), of_projects, with_keys, read_history(state)["files"])
 
 
 def give(
@@ -126,16 +133,18 @@ def give(
     known: Mapping[str, Record],
     of_projects: Collection[int] = (),
     with_keys: Collection[int] = (),
+    passwords: Collection[str] = (),
 ) -> Numbers:
     """Return the numbers of a stack's applications: each keeps the `known` ones, unless it sets `db` itself.
     A new one gets a database that no application or project has ever had, and that is not among `with_keys`.
+    `passwords` are the names of those that the stack has been set up with.
     """
     first, declared = managed_server(str(stack["stack_backend_url"] or ""))["db"], stack["stack_apps"] or []
     # Preflight reports an invalid entry, or an invalid value in one, which is None.
     if not all(entry and entry.get("name") and entry.get("db", 0) is not None for entry in declared):
         return Numbers(declared, first, {})
     if not declared and (not known.keys() - {ONLY} or (of_projects and not stack["stack_app_source"])):
-        return Numbers([], first, {})
+        return Numbers([], first, {}, of_projects)
     entries = declared or [{"name": ONLY, "module": stack["stack_app_module"] or ""}]
     records = {label: _moved(record, first) for label, record in known.items()}
     renamed = {}
@@ -150,6 +159,7 @@ def give(
             former = sorted({*record.former, record.db} - {db}) if record else []
             records[entry["name"]] = replace(record or Record(db), db=db, former=former)
 
+    new = {entry["name"] for entry in entries if "db" in entry or entry["name"] not in records}
     is_split = brokers.kind_of(stack) != brokers.RABBITMQ and stack["stack_broker_database"] != "shared"
     without_own = {entry["name"] for entry in declared if OWN_KEYS not in str(entry)}
     with_own = [*of_projects, *(record.db for label, record in records.items() if label not in without_own)]
@@ -160,11 +170,14 @@ def give(
             had = [*of_projects, *(db for record in records.values() for db in (record.db, *record.former))]
             taken |= {db for results in had for db in given_databases(results, is_split)}
             free = [db for db in range(first, last + 1) if taken.isdisjoint(given_databases(db, is_split))]
-            # On a stack of which nothing is known, these are the numbers that earlier releases gave.
-            db = first + position if first + position in free else min(free, default=NONE_LEFT)
-            records[entry["name"]] = Record(db)
+            # Every login of the stack's own Redis opens database 0, so that is given last.
+            free.sort(key=lambda db: db == 0 and not stack["stack_backend_url"])
+            # Of an application without a release no host tells the number. Earlier releases gave it this one.
+            if f"user/{entry.get('user') or entry['name']}" in passwords:
+                free.sort(key=lambda db: db != first + position)
+            records[entry["name"]] = Record(next(iter(free), NONE_LEFT))
     records |= {entry["name"]: replace(records[entry["name"]], module=_module(entry)) for entry in entries}
-    records = dict(_placed(records, entries, first))
+    records = dict(_placed(records, entries, first, new))
 
     def filled(entry: AppEntry) -> AppEntry:
         record, port = records[entry["name"]], stack["stack_flower_port"]
@@ -177,7 +190,7 @@ def give(
     only_db = first if declared else records[ONLY].db
     if not declared and not stack["stack_app_source"] and ONLY not in known:
         del records[ONLY]  # the sample leaves nothing that is worth a database
-    return Numbers([*map(filled, ordered)], only_db, renamed | records)
+    return Numbers([*map(filled, ordered)], only_db, renamed | records, of_projects)
 
 
 def _moved(record: Record, first: int) -> Record:
@@ -201,16 +214,15 @@ def _former_label(entry: AppEntry, entries: Sequence[AppEntry], records: Mapping
 
 
 def _placed(
-    records: Mapping[str, Record], entries: Sequence[AppEntry], first: int
+    records: Mapping[str, Record], entries: Sequence[AppEntry], first: int, new: Collection[str]
 ) -> Iterator[tuple[str, Record]]:
-    """Yield each record with a place: its own, the one that its database shows, or a free one."""
+    """Yield each record with a place: its own, the one that its database shows, or a free one. The database
+    of the `new` ones, or one that the user has set, shows no place.
+    """
     taken = {record.place for record in records.values()}
-    # A `db` of the user's says nothing about the port that the application has had.
-    wished = {label: record.db - first for label, record in records.items()}
-    wished |= {entry["name"]: position for position, entry in enumerate(entries) if "db" in entry}
-    by_user = {entry["name"] for entry in entries if "db" in entry}
-    for label, record in sorted(records.items(), key=lambda pair: pair[0] in by_user):
-        place = wished[label] if record.place is None else record.place
+    positions = {entry["name"]: at for at, entry in enumerate(entries) if entry["name"] in new}
+    for label, record in sorted(records.items(), key=lambda pair: pair[0] in positions):
+        place = positions.get(label, record.db - first) if record.place is None else record.place
         if record.place is None and (place in taken or place < 0):
             place = next(number for number in count() if number not in taken)
         taken.add(place)

@@ -53,7 +53,9 @@ def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
     passwords = {account: password for account, (_, password) in logins.items()}
     generated = servers.inputs.stored.user_passwords
     broker_users = rabbitmq_entries.users(decisions.stack_users, generated, apps[0]["vhost"])
-    own_logins = ["flower"] if _has_had_several(servers, apps) else []
+    # The users of a managed Redis are its owner's, and Celery gives a Sentinel no user.
+    possible = ["flower", "redis"] if len(servers.redis_on) == 1 else ["flower"]
+    own_logins = possible if _has_had_several(servers, apps) else []
     of_services = passwords | applications.app_secrets(apps)
     of_services |= {
         f"{account}/{app['label']}": derived(passwords[account], app["label"])

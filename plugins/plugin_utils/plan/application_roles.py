@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from urllib.parse import quote
 
+from ...module_utils.default_logins import redis_user_of
 from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
 from ..inventory.environment import environment_texts
 from ..inventory.programs import app_programs, program_variables
@@ -101,7 +103,7 @@ def application_roles(servers: Servers, app: App, accounts: Accounts, redis_url:
     programs = app_programs([app], inputs.host.name, inputs.inventory.groups)[app["label"]]
     flower = _flower(servers, app, accounts)
     return ApplicationRoles(
-        celery_app=_celery_app(servers, app, programs, flower, redis_url),
+        celery_app=_celery_app(servers, app, accounts, programs, flower, redis_url),
         celery_worker=CeleryWorker(programs=programs, wait_for=servers.wait_for),
         celery_beat=CeleryBeat(
             failover=len(inputs.inventory.hosts_of("scheduler")) > 1,
@@ -113,14 +115,20 @@ def application_roles(servers: Servers, app: App, accounts: Accounts, redis_url:
 
 
 def _celery_app(
-    servers: Servers, app: App, programs: Sequence[Program], flower: Flower, redis_url: str
+    servers: Servers,
+    app: App,
+    accounts: Accounts,
+    programs: Sequence[Program],
+    flower: Flower,
+    redis_url: str,
 ) -> CeleryApp:
     inputs, overrides = servers.inputs, servers.inputs.overrides
     state, controller, is_local = inputs.decisions.stack_state_dir, inputs.controller, inputs.host.is_local
     hosts = servers.applications_on
-    broker_url = overrides.celery_app_broker_url or _broker_url(servers, app)
-    result_backend = overrides.celery_app_result_backend or _database_url(servers, app, app["db"])
+    broker_url = overrides.celery_app_broker_url or _broker_url(servers, app, accounts)
+    result_backend = overrides.celery_app_result_backend or _database_url(servers, app, accounts, app["db"])
     environment = environment_texts(app["environment"]) | program_variables(app["programs"])
+    environment = _with_usable_password(environment, app, accounts)
     user = ("" if servers.is_contained else app["run_as"]) or "-".join(filter(None, ["celery", app["name"]]))
     return CeleryApp(
         user=inputs.host.layout["user"] or user,
@@ -160,6 +168,18 @@ def _celery_app(
     )
 
 
+def _with_usable_password(environment: dict[str, str], app: App, accounts: Accounts) -> dict[str, str]:
+    """A password without a user logs in to Redis as `default`. So variables that take only that part of the
+    application's URL get the stack's password, unless another one has the user.
+    """
+    user = redis_user_of(app["label"])
+    if "redis" not in accounts.own_logins or user in environment.values():
+        return environment
+    own, shared = accounts.password_of(app, "redis"), quote(accounts.passwords["redis"], safe="")
+    bare = {name: text for name, text in environment.items() if own in text and f"{user}:" not in text}
+    return environment | {name: text.replace(own, shared) for name, text in bare.items()}
+
+
 def _trusted_file(servers: Servers, app: App) -> str:
     """Return the path on the host of the file with the CAs that the application trusts; "" if there
     are none.
@@ -169,34 +189,36 @@ def _trusted_file(servers: Servers, app: App) -> str:
     return f"{folder}/certificates/{name}" if servers.inputs.stored.trusted else ""
 
 
-def _broker_url(servers: Servers, app: App) -> str:
+def _broker_url(servers: Servers, app: App, accounts: Accounts) -> str:
     if not servers.uses_rabbitmq:
-        return _redis_url(servers, app, app["broker_db"])
+        return _redis_url(servers, app, accounts, app["broker_db"])
     amqp, hosts = servers.amqp, servers.brokers_for_clients
     return urls.amqp_urls(app["user"], app["password"], hosts, amqp.port, app["vhost"], amqp.tls)
 
 
-def own_redis_urls(servers: Servers, apps: Sequence[App]) -> dict[str, str]:
+def own_redis_urls(servers: Servers, apps: Sequence[App], accounts: Accounts) -> dict[str, str]:
     """{label: the URL for the application's own keys}. Any database of a managed Redis may be somebody's."""
     given = [*(app["db"] for app in apps), *servers.inputs.stored.databases]
     taken = [db for results in given for db in given_databases(results, not servers.uses_rabbitmq)]
     taken += range(LAST_DATABASE + 1) if "backends" in servers.managed else ()
-    return {app["label"]: _database_url(servers, app, own_database(app["db"], taken)) for app in apps}
+    return {
+        app["label"]: _database_url(servers, app, accounts, own_database(app["db"], taken)) for app in apps
+    }
 
 
-def _database_url(servers: Servers, app: App, database: int) -> str:
+def _database_url(servers: Servers, app: App, accounts: Accounts, database: int) -> str:
     if not servers.redis_nodes:
-        return _redis_url(servers, app, database)
+        return _redis_url(servers, app, accounts, database)
     return urls.sentinel_url(servers.redis_password, servers.redis_nodes, servers.sentinel_port, database)
 
 
-def _redis_url(servers: Servers, app: App, database: int) -> str:
+def _redis_url(servers: Servers, app: App, accounts: Accounts, database: int) -> str:
     return urls.redis_url(
-        servers.redis_password,
+        accounts.password_of(app, "redis"),
         servers.redis_for_clients,
         servers.redis.port,
         database,
-        user=servers.redis_user,
+        user=redis_user_of(app["label"]) if "redis" in accounts.own_logins else servers.redis_user,
         ca_file=_trusted_file(servers, app),
         tls=servers.redis.tls,
     )

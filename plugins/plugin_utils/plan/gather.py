@@ -333,6 +333,7 @@ class _Gatherer:
             application_facts=application_facts.read(decisions.stack_state_dir),
             only_db=numbered.only_db,
             databases=[record.db for record in numbered.records.values()],
+            reserved=numbered.reserved,
             open_roles=open_roles(Path(decisions.stack_state_dir).glob("compose/files/*"), LINUX),
         )
 

@@ -115,6 +115,8 @@ class Stored:
     """The Redis database of the single application; None for the first one."""
     databases: Sequence[int] = ()
     """The Redis databases for the results of all applications that the inventory has ever had."""
+    reserved: Sequence[int] = ()
+    """Further ones that may have results: those of all projects, and those that applications have left."""
     open_roles: Sequence[str] = ()
     """The roles whose containers were set up with open ports."""
     certificate: Mapping[str, str] = field(default_factory=dict)

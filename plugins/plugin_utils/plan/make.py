@@ -98,7 +98,8 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         if inputs.servers_only or inputs.is_without_source
         else projects.kept_labels(apps, current, stored.in_use)
     )
-    logins, urls = accounts(servers, apps), own_redis_urls(servers, apps)
+    logins = accounts(servers, apps)
+    urls = own_redis_urls(servers, apps, logins)
     backup, monitoring = host_roles.backup(servers, apps), host_roles.monitoring(servers)
     return Plan(
         apps=apps,
@@ -107,7 +108,7 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         kept=list(dict.fromkeys([*kept, *also_kept, *bare])),
         servers_only=bare,
         rabbitmq=server_roles.rabbitmq(servers, apps, logins),
-        redis=server_roles.redis(servers),
+        redis=server_roles.redis(servers, apps, logins),
         watch=host_roles.watch(servers, logins),
         monitoring=monitoring,
         backup=backup,

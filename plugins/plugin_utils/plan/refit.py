@@ -15,6 +15,7 @@ class Plan(TypedDict):
     apps: list[App]
     by_app: dict[str, dict[str, dict[str, object]]]
     rabbitmq: dict[str, object]
+    redis: dict[str, object]
 
 
 # Keys of an application that only go into stack.json.
@@ -26,7 +27,7 @@ def plan_differences(before: Plan, after: Plan) -> dict[str, bool]:
     differs.
 
     `roles` is whatever a role is given, `settings` the applications' own files, with which they must be
-    imported again, and `broker` what the role rabbitmq is given.
+    imported again, and `broker` what the roles rabbitmq and redis are given.
     """
 
     def applications(plan: Plan) -> list[dict[str, object]]:
@@ -39,5 +40,5 @@ def plan_differences(before: Plan, after: Plan) -> dict[str, bool]:
     return {
         "roles": applications(before) != applications(after),
         "settings": settings(before) != settings(after),
-        "broker": before["rabbitmq"] != after["rabbitmq"],
+        "broker": any(before.get(role) != after.get(role) for role in ("rabbitmq", "redis")),
     }

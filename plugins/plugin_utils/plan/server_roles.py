@@ -19,6 +19,7 @@ from ..stack import rabbitmq_entries as entries
 from ..stack.rabbitmq_releases import series_pins
 from .accounts import Accounts
 from .containers import in_directory
+from .redis_users import redis_users
 from .servers import BACKEND_CONTAINER, Servers
 
 MIB = 1024**2
@@ -189,6 +190,7 @@ class Redis:
     tls_port: int
     certificate: Mapping[str, str]
     password: str
+    users: str
     former_password: str
     default_login_changes: bool
     flush_each_write: bool
@@ -199,7 +201,7 @@ class Redis:
     newer_packages: list[str]
 
 
-def redis(servers: Servers) -> Redis:
+def redis(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Redis:
     decisions, only, speaks = servers.decisions, servers.tls_only, servers.servers_speak_tls
     stored = servers.inputs.stored
     return Redis(
@@ -212,6 +214,7 @@ def redis(servers: Servers) -> Redis:
         tls_port=decisions.stack_redis_tls_port if speaks else 0,
         certificate=stored.certificate if speaks else {},
         password=decisions.stack_redis_password,
+        users=redis_users(servers, apps, accounts),
         # Clients keep the former password until their restart.
         former_password=stored.in_use.get("redis", ""),
         default_login_changes=bool(stored.in_use)

@@ -63,7 +63,7 @@ def rows(stack: Stack) -> list[tuple[str, ...]]:
             with_app_name("tasks", app),
             f"redis{_tls_suffix(endpoints.redis)}://{{}}/{app.broker_db}",
             endpoints.redis,
-            accounts["redis"],
+            stack.account_of(app, "redis"),
         )
         for app in stack.apps
         for broker in brokers
@@ -77,7 +77,7 @@ def rows(stack: Stack) -> list[tuple[str, ...]]:
             accounts["admin"],
         ),
         *(
-            (with_app_name("Redis", app), f"{scheme}://{{}}/{app.db}", end, accounts["redis"])
+            (with_app_name("Redis", app), f"{scheme}://{{}}/{app.db}", end, stack.account_of(app, "redis"))
             for app in stack.apps
             for end in stores
         ),

@@ -87,6 +87,9 @@ redis_down_after: 3000
 
 ## Internal: only Rabbitry's own playbooks set these
 
+# The lines of an ACL for the users `rabbitry-NAME` of applications. Those of removed applications are deleted.
+redis_users: ""
+
 # The previous `redis_password`. The running Redis accepts both until tasks/settings.yml runs.
 redis_former_password: ""
 

@@ -120,6 +120,11 @@ argument_specs:
         default: 3000
 
       ## Internal
+      redis_users:
+        description: Internal. The lines of an ACL for the users `rabbitry-NAME` of applications. Those of removed applications are deleted.
+        type: str
+        default: ""
+        no_log: true
       redis_former_password:
         description: Internal. The previous `redis_password`. The running Redis accepts both until tasks/settings.yml runs.
         type: str

@@ -9,6 +9,7 @@
     former_password: "{{ redis_former_password }}"
     keep_former: "{{ __redis_changing_over | default(false) }}"
     default_login: "{{ redis_default_login }}"
+    users: "{{ __redis_users }}"
     settings: "{{ lookup('ansible.builtin.template', 'etc/redis/redis.conf.j2') }}"
     replicates: "{{ __redis_replicated }}"
     restart: "{{ redis_restart }}"

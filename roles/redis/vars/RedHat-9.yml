@@ -14,3 +14,4 @@ __redis_unit: redis.service
 __redis_server: /usr/bin/redis-server
 # Redis 6.2 drops a line with several pairs. Redis 7.0 keeps the last line only.
 __redis_save_lines: ["3600 1", "300 100", "60 10000"]
+__redis_is_before_7: true

@@ -60,3 +60,7 @@ __redis_member_arguments:
   former_password: "{{ redis_former_password }}"
   quorum: "{{ redis_nodes | length // 2 + 1 }}"
   timeout: "{{ redis_start_timeout }}"
+
+# Redis 6.2 knows neither these two commands nor selectors.
+__redis_users: >-
+  {{ redis_users | regex_replace(' -function -client[|]tracking|[()]', '') if __redis_is_before_7 | default(false) else redis_users }}

@@ -33,23 +33,23 @@ def databases(state, *entries, **variables):
 
 def test_order_port_and_database_stay_through_reordering_inserting_removing_and_returning(tmp_path):
     first = up(tmp_path, "shop", "blog").entries
-    assert [(entry["db"], entry["flower_port"]) for entry in first] == [(0, 5555), (1, 5556)]
-    news = {"name": "news", "db": 2, "flower_port": 5557}
+    assert [(entry["db"], entry["flower_port"]) for entry in first] == [(1, 5555), (2, 5556)]
+    news = {"name": "news", "db": 3, "flower_port": 5557}
     assert up(tmp_path, "news", "blog", "shop").entries == [*first, news]
-    assert databases(tmp_path, "wiki", "blog") == {"blog": 1, "wiki": 3}
+    assert databases(tmp_path, "wiki", "blog") == {"blog": 2, "wiki": 4}
     assert up(tmp_path, "blog", "shop").entries == first
 
 
 def test_a_db_of_the_users_wins_stays_without_its_line_and_leaves_the_former_one_reserved(tmp_path):
     up(tmp_path, "shop", "blog")
-    assert up(tmp_path, {"name": "shop", "db": 2}, "blog").entries[0]["flower_port"] == 5555
-    assert databases(tmp_path, "news", "shop", "blog") == {"shop": 2, "blog": 1, "news": 3}
+    assert up(tmp_path, {"name": "shop", "db": 3}, "blog").entries[0]["flower_port"] == 5555
+    assert databases(tmp_path, "news", "shop", "blog") == {"shop": 3, "blog": 2, "news": 4}
 
 
 def test_a_renamed_entry_with_its_db_keeps_its_port_and_stays_the_first(tmp_path):
     up(tmp_path, "shop", "blog")
-    given = up(tmp_path, "blog", {"name": "store", "db": 0})
-    assert given.entries[0] == {"name": "store", "db": 0, "flower_port": 5555} and not given.lacks_first
+    given = up(tmp_path, "blog", {"name": "store", "db": 1})
+    assert given.entries[0] == {"name": "store", "db": 1, "flower_port": 5555} and not given.lacks_first
 
 
 def test_the_hosts_numbers_count_before_those_of_a_description_of_the_changed_inventory(tmp_path):
@@ -70,12 +70,18 @@ def test_a_clone_gets_the_numbers_with_the_passwords_of_any_host(tmp_path):
     kept = {"schema": 1, **passwords.for_host(tmp_path / "anna", ["workers"])}
     assert passwords.lacks_numbers(tmp_path / "ben", ["blog"])
     passwords.take_over(tmp_path / "ben", [json.dumps(kept).encode()])
-    assert databases(tmp_path / "ben", "news", "blog") == {"blog": 1, "news": 2}
+    assert databases(tmp_path / "ben", "news", "blog") == {"blog": 2, "news": 3}
 
 
 def test_a_projects_database_is_not_given_away(tmp_path):
     Project("mine", "", "", 1).save(tmp_path)
-    assert databases(tmp_path, "shop", "blog") == {"shop": 0, "blog": 2}
+    assert databases(tmp_path, "shop", "blog") == {"shop": 2, "blog": 3}
+
+
+def test_an_application_that_was_set_up_and_that_no_host_knows_keeps_the_number_of_earlier_releases():
+    stack = {**STACK, "stack_apps": [{"name": "shop"}, {"name": "blog"}]}
+    given = numbers.give(stack, {}, passwords=["user/shop", "user/blog"])
+    assert [entry["db"] for entry in given.entries] == [0, 1]
 
 
 @pytest.mark.parametrize(
@@ -92,7 +98,7 @@ def test_the_single_application_becomes_the_entry_with_its_module(tmp_path, modu
 def test_a_stack_with_one_application_records_nothing_and_the_sample_reserves_nothing(tmp_path):
     application_facts.remember(str(tmp_path), "app", db=0, module="sample", with_keys=[0])
     assert up(tmp_path, stack_backend_url="redis://h/3").only_db == 3 and not (tmp_path / "secrets").exists()
-    assert databases(tmp_path, "shop") == {"shop": 0}
+    assert up(tmp_path, "shop").entries == [{"name": "shop", "db": 1, "flower_port": 5555}]
 
 
 def test_the_databases_move_with_the_url_of_a_managed_redis(tmp_path):
@@ -103,10 +109,10 @@ def test_the_databases_move_with_the_url_of_a_managed_redis(tmp_path):
 def test_with_redis_as_the_broker_no_tasks_land_among_the_own_keys_of_another(tmp_path):
     redis = {"stack_broker": "redis"}
     cached = {"name": "d", "environment": {"CACHE": "<stack_app_redis_url>"}}
-    up(tmp_path, "a", "b", "c", cached, **redis)
+    up(tmp_path, "a", "b", cached, **redis)
     # The tasks of database 4 would be in 11, where `d` has its cache.
-    given = databases(tmp_path, "a", "b", "c", cached, "e", "f", "g", "h", **redis)
-    assert [given[name] for name in "efgh"] == [5, 6, 7, numbers.NONE_LEFT]
+    given = databases(tmp_path, "a", "b", cached, "e", "f", "g", "h", "i", **redis)
+    assert [given[name] for name in "efghi"] == [5, 6, 7, 0, numbers.NONE_LEFT]
 
 
 def test_what_names_no_virtual_host_does_not_pass_to_the_next_application(tmp_path):

@@ -3,7 +3,7 @@
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import as_variable
 
-from tests.unit.shared.stack.plans import planned
+from tests.unit.shared.stack.plans import CLUSTER, planned
 
 TWO = [{"name": "shop", "db": 1, "password": "of-shop"}, {"name": "blog", "db": 2, "password": "of-blog"}]
 MANAGED = {"stack_broker_url": "amqp://mq.example.org", "stack_broker_api_url": "https://boss@mq.example.org"}
@@ -48,3 +48,47 @@ def test_each_flower_has_its_own_password_which_changes_with_the_stacks():
 def test_one_application_has_the_stacks_logins_unless_it_has_had_a_neighbour(stored, is_own):
     made = planned(stack_apps=TWO[:1], stack_flower_password="of-stack", stored=stored)
     assert (made.by_app["shop"].flower.password != "of-stack") is is_own
+
+
+def rules_of(label, **decisions):
+    lines = planned(**{"stack_apps": TWO, **decisions}).redis.users.splitlines()
+    return next(line for line in lines if line.startswith(f"user rabbitry-{label} ")).split()
+
+
+def closed(rules):
+    return {db for db in range(16) if f"+select|{db}" not in rules}
+
+
+@pytest.mark.parametrize(("broker", "expected"), [("rabbitmq", {1, 9}), ("redis", {1, 9, 14})])
+def test_a_redis_user_selects_no_database_of_its_neighbour(broker, expected):
+    assert closed(rules_of("blog", stack_broker=broker)) == expected
+    text = given_to("blog", stack_broker=broker, stack_redis_password="of-stack")
+    assert "redis://rabbitry-blog:" in text and "of-stack" not in text
+
+
+def test_the_databases_of_removed_applications_and_projects_stay_closed():
+    assert closed(rules_of("blog", stored={"databases": [1, 2, 3], "reserved": [4]})) == {1, 3, 4, 9, 11, 12}
+
+
+def test_only_with_redis_as_the_broker_a_user_subscribes_to_patterns_and_only_to_its_own():
+    assert "(+psubscribe" not in rules_of("blog")
+    news = {"bindings": [{"exchange": name, "type": "fanout", "key": ""} for name in ("news", "a b")]}
+    facts = {"application_facts": {"blog": {"queues": {"celery": {}, "news": news}}}}
+    text = " ".join(rules_of("blog", stack_broker="redis", stored=facts))
+    assert "&/13.celery.pidbox " in text and "&/13.celeryev/* " in text and "&/13.news " in text
+    assert "/14." not in text and "a b" not in text
+
+
+def test_one_application_a_managed_redis_and_sentinels_get_no_users():
+    assert not planned().redis.users
+    assert not planned(stack_apps=TWO, stack_backend_url="redis://cache.example.org").redis.users
+    assert not planned(CLUSTER, "q1", stack_apps=TWO).redis.users
+
+
+@pytest.mark.parametrize("has_user", [False, True])
+def test_a_variable_with_only_the_password_gets_one_that_works(has_user):
+    own = planned(stack_apps=TWO, stack_redis_password="of-stack").accounts.secrets["redis/blog"]
+    variables = {"PASSWORD": own, "URL": "<stack_app_redis_url>", "USER": "rabbitry-blog" if has_user else ""}
+    made = planned(stack_apps=[TWO[0], {**TWO[1], "environment": variables}], stack_redis_password="of-stack")
+    given = made.by_app["blog"].celery_app.environment
+    assert given["PASSWORD"] == (own if has_user else "of-stack") and own in given["URL"]
