@@ -277,13 +277,14 @@ class Stack:
     found: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether `dev` found the managed servers; without a Redis its port is 0."""
     own_logins: tuple[str, ...] = field(default=(), metadata=ONLY_IF_SET)
-    """The roles for which each application has an account of its own."""
+    """The secrets, such as `flower/shop`, of the accounts that applications have for themselves."""
 
     def account_of(self, app: App, role: str) -> Account:
         """The account for `flower` or `redis` that an application's services have."""
         shared = self.accounts[role]
         username = redis_user_of(app.name) if role == "redis" else shared.username
-        return Account(username, f"{role}/{app.name}") if role in self.own_logins else shared
+        own = Account(username, f"{role}/{app.name}")
+        return own if own.secret in self.own_logins else shared
 
     @property
     def kinds(self) -> list[abilities.Kind]:

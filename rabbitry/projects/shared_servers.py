@@ -84,7 +84,9 @@ def _logins(environment: Environment, stack: Stack) -> dict[str, str]:
         in_use = json.loads(environment.in_use.read_bytes())
     except (OSError, ValueError):
         return {}
-    redis = f"{stack.endpoints.redis} {in_use.get('stack_tls')} {in_use.get('redis')} {stack.own_logins}"
+    set_up = (app.name for app in stack.apps if app.account.secret in in_use)
+    shared = [name for name in set_up if f"redis/{name}" not in in_use]
+    redis = f"{stack.endpoints.redis} {in_use.get('stack_tls')} {in_use.get('redis')} {shared}"
     return {VARIABLE: "on" if VARIABLE in in_use else "off", "redis": files.digest(redis.encode())}
 
 

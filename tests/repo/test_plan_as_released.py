@@ -6,7 +6,6 @@ That release derived everything in its wiring.yml, which is taken from the histo
 from __future__ import annotations
 
 import json
-import re
 from pathlib import Path
 
 import pytest
@@ -21,12 +20,13 @@ LOGINS = ("rabbitmq_users", "flower_broker_api_user", "flower_broker_api_passwor
 
 def with_shared_logins(now):
     """Put the stack's logins for Redis and Flower in the place of each application's own."""
+    now["documents"]["stack.json"].pop("own_logins", None)
     secrets, text = now["documents"]["in-use.json"], json.dumps(now)
     for name in (name for name in secrets if name.startswith(("redis/", "flower/"))):
         server, _, app = name.partition("/")
         text = text.replace(f', "{name}": "{secrets[name]}"', "").replace(f"//rabbitry-{app}:", "//:")
         text = text.replace(secrets[name], secrets[server])
-    return json.loads(re.sub(r', "own_logins": \[.*?\]', "", text))
+    return json.loads(text)
 
 
 @pytest.mark.parametrize(

@@ -30,14 +30,17 @@ class Accounts:
     in_use: dict[str, str]
     """What the next run has to know of this one."""
     own_logins: list[str]
-    """The accounts of which each application has its own; none while the stack has only had one."""
+    """The names of the passwords that applications have for themselves, such as `flower/shop`."""
+
+    def has_redis_user(self, app: App) -> bool:
+        return f"redis/{app['label']}" in self.own_logins
 
     def password_of(self, app: App, account: str) -> str:
         """The password for `flower` or `redis` that an application's services get."""
         return self.of_services.get(f"{account}/{app['label']}", self.passwords[account])
 
 
-def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
+def accounts(servers: Servers, apps: Sequence[App], current: str = "") -> Accounts:
     decisions = servers.decisions
     admin = decisions.stack_admin_user, decisions.stack_admin_password
     monitor = decisions.stack_monitor_user, decisions.stack_monitor_password
@@ -55,17 +58,17 @@ def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
     broker_users = rabbitmq_entries.users(decisions.stack_users, generated, apps[0]["vhost"])
     # The users of a managed Redis are its owner's, and Celery gives a Sentinel no user.
     possible = ["flower", "redis"] if len(servers.redis_on) == 1 else ["flower"]
-    own_logins = possible if _has_had_several(servers, apps) else []
-    of_services = passwords | applications.app_secrets(apps)
-    of_services |= {
+    own = {
         f"{account}/{app['label']}": derived(passwords[account], app["label"])
-        for account in own_logins
         for app in apps
+        if _has_own_logins(servers, app, apps, current)
+        for account in possible
     }
+    of_services = passwords | applications.app_secrets(apps) | own
     return Accounts(
         users={account: user for account, (user, _) in logins.items()},
         passwords=passwords,
-        own_logins=own_logins,
+        own_logins=list(own),
         broker_users=broker_users,
         of_services=of_services,
         secrets=of_services | applications.app_secret_keys(apps) | rabbitmq_entries.secrets(broker_users),
@@ -75,14 +78,17 @@ def accounts(servers: Servers, apps: Sequence[App]) -> Accounts:
     )
 
 
-def _has_had_several(servers: Servers, apps: Sequence[App]) -> bool:
-    """The last application keeps its own logins: its clients have them, and the others' data is there."""
-    stored = servers.inputs.stored
-    return (
-        len(apps) > 1
-        or len({*stored.databases}) > 1
-        or any(name.startswith("flower/") for name in stored.in_use)
-    )
+def _has_own_logins(servers: Servers, app: App, apps: Sequence[App], current: str) -> bool:
+    """An application gets logins of its own with a neighbour, and keeps them: its clients have them, and the
+    neighbour's data stays. One project's run restarts no other, so a project that is set up gets them at its
+    own `up`, or with new passwords.
+    """
+    inputs, in_use = servers.inputs, servers.inputs.stored.in_use
+    if f"flower/{app['label']}" in in_use:
+        return True
+    is_meant = app["label"] == current and inputs.servers_only is not None
+    is_kept = app.get("project") and app["secret"] in in_use and in_use.get("redis") == servers.redis_password
+    return (len(apps) > 1 or len({*inputs.stored.databases}) > 1) and (is_meant or not is_kept)
 
 
 def _managed_login(servers: Servers, first: App) -> tuple[str, str]:

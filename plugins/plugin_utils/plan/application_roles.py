@@ -173,7 +173,7 @@ def _with_usable_password(environment: dict[str, str], app: App, accounts: Accou
     application's URL get the stack's password, unless another one has the user.
     """
     user = redis_user_of(app["label"])
-    if "redis" not in accounts.own_logins or user in environment.values():
+    if not accounts.has_redis_user(app) or user in environment.values():
         return environment
     own, shared = accounts.password_of(app, "redis"), quote(accounts.passwords["redis"], safe="")
     bare = {name: text for name, text in environment.items() if own in text and f"{user}:" not in text}
@@ -218,7 +218,7 @@ def _redis_url(servers: Servers, app: App, accounts: Accounts, database: int) ->
         servers.redis_for_clients,
         servers.redis.port,
         database,
-        user=redis_user_of(app["label"]) if "redis" in accounts.own_logins else servers.redis_user,
+        user=redis_user_of(app["label"]) if accounts.has_redis_user(app) else servers.redis_user,
         ca_file=_trusted_file(servers, app),
         tls=servers.redis.tls,
     )
@@ -250,7 +250,7 @@ def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
     task_events = servers.inputs.overrides.flower_task_events
     api = servers.management.url(servers.brokers_for_clients[0] if servers.rabbitmq_on else "")
     # The login in the URL of a managed broker's API may open every virtual host.
-    is_given = "brokers" in servers.managed and not accounts.own_logins
+    is_given = "brokers" in servers.managed and f"flower/{app['label']}" not in accounts.own_logins
     return Flower(
         bind=servers.bind,
         # Flower has one port, so it speaks TLS only when all servers do.

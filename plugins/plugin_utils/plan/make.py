@@ -98,7 +98,7 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         if inputs.servers_only or inputs.is_without_source
         else projects.kept_labels(apps, current, stored.in_use)
     )
-    logins = accounts(servers, apps)
+    logins = accounts(servers, apps, current)
     urls = own_redis_urls(servers, apps, logins)
     backup, monitoring = host_roles.backup(servers, apps), host_roles.monitoring(servers)
     return Plan(

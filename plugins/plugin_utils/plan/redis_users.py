@@ -32,13 +32,11 @@ UNUSABLE = re.compile(r"""[\s()'"\\]""")
 
 def redis_users(servers: Servers, apps: Sequence[App], accounts: Accounts) -> str:
     """Return a line for each application that has a login of its own."""
-    if "redis" not in accounts.own_logins:
-        return ""
     is_split, stored = not servers.uses_rabbitmq, servers.inputs.stored
     every = {*(app["db"] for app in apps), *stored.databases, *stored.reserved}
     given = {db for results in every for db in given_databases(results, is_split)}
     lines = []
-    for app in apps:
+    for app in filter(accounts.has_redis_user, apps):
         # A database that is nobody's stays usable for code that names a number.
         others = every - {app["db"]}
         closed = {db for one in others for db in (*given_databases(one, is_split), own_database(one, given))}

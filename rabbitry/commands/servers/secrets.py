@@ -40,11 +40,11 @@ def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as
     users = {account.secret: account.username for account in accounts}
     # Without RabbitMQ nobody asks for the passwords of its accounts.
     unused = set() if stack.has_amqp else set(users) - {"redis", "flower"}
-    own = (stack.account_of(app, role) for app in stack.apps for role in stack.own_logins)
+    own = [stack.account_of(app, role) for app in stack.apps for role in ("flower", "redis")]
     users |= {account.secret: account.username for account in own}
-    unused |= {"flower"} & {*stack.own_logins}
+    unused |= {"flower"} - {account.secret for account in own}
     for app in scope.other_apps(environment, stack):
-        unused |= {app.account.secret, *(f"{kind}/{app.name}" for kind in ("secret_key", *stack.own_logins))}
+        unused |= {app.account.secret, *(f"{kind}/{app.name}" for kind in ("secret_key", "flower", "redis"))}
     shown = sorted(known_secrets.keys() - unused)
     found = {known: users.get(known) or known.partition("/")[2] for known in shown}
     if as_json:

@@ -1,6 +1,10 @@
 """The logins that one application's services get open nothing of another's."""
 
+from types import SimpleNamespace
+
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.accounts import _has_own_logins
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.inputs import Stored
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import as_variable
 
 from tests.unit.shared.stack.plans import CLUSTER, planned
@@ -92,3 +96,20 @@ def test_a_variable_with_only_the_password_gets_one_that_works(has_user):
     made = planned(stack_apps=[TWO[0], {**TWO[1], "environment": variables}], stack_redis_password="of-stack")
     given = made.by_app["blog"].celery_app.environment
     assert given["PASSWORD"] == (own if has_user else "of-stack") and own in given["URL"]
+
+
+@pytest.mark.parametrize(
+    ("current", "is_up", "password", "is_own"),
+    [
+        ("blog", True, "now", False),
+        ("shop", False, "now", False),
+        ("shop", True, "now", True),
+        ("blog", True, "old", True),
+    ],
+)
+def test_a_project_gets_its_logins_at_its_own_up_or_with_new_passwords(current, is_up, password, is_own):
+    projects = [{"label": name, "secret": f"user/{name}", "project": True} for name in ("shop", "blog")]
+    stored = Stored(in_use={"user/shop": "x", "redis": password})
+    inputs = SimpleNamespace(stored=stored, servers_only=False if is_up else None)
+    servers = SimpleNamespace(inputs=inputs, redis_password="now")
+    assert [_has_own_logins(servers, app, projects, current) for app in projects] == [is_own, True]
