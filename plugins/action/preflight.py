@@ -164,7 +164,7 @@ class ActionModule(ModuleRunner):
         warnings += unapplied
         if faults:
             return {**result, **refusal(faults)}
-        numbers.save(inventory.state, inventory.planned.records)
+        numbers.save(inventory.state, inventory.planned.numbered.records)
         work |= {"kept": releases.kept, "replaced": releases.replaced}
         for line in releases.remarks:
             Display().display(f"{target.host}: {line}")
@@ -227,6 +227,7 @@ class ActionModule(ModuleRunner):
             target = replace(target, workers_elsewhere=resolver.workers_elsewhere(stack))
         faults += planned.faults + questions.check(stack, target)
         faults += encryption.judge_files(stack, target.groups, target.host)
+        faults += numbers.judge_open(planned.numbered, stack, len(given["groups"].get("backends", ())))
         faults = faults or planned.failures
         if arguments["env"]:
             stack["stack_env"] = arguments["env"]

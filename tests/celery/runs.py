@@ -112,7 +112,7 @@ def set_up(checkout: Checkout, stack: Stack) -> Result:
     inventory = {
         "stack_broker": stack.broker,
         "stack_flower_enabled": False,
-        "stack_apps": [_entry(app) for app in stack.applications],
+        "stack_apps": [{**_entry(app), "db": db} for db, app in enumerate(stack.applications)],
     }
     checkout.host.write(INVENTORY, yaml.safe_dump(inventory))
     return checkout.inv("up", seconds=1800, check=False)

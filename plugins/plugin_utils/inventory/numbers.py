@@ -16,6 +16,7 @@ from ...module_utils import files, projects
 from ...module_utils.layout import SAMPLE_MODULE
 from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
 from .. import dry_state
+from ..fault import Fault
 from ..locked_folder import locked
 from ..passwords import IN_USE, NUMBERS, SECRETS, lacks_numbers, read_history
 from ..schema.stack_types import AppEntry, StackVariables
@@ -54,6 +55,8 @@ class Numbers:
     only_db: int
     records: dict[str, Record]
     of_projects: Collection[int] = ()
+    in_open: tuple[str, int] | None = None
+    """The entry that has database 0 without having asked for it, and a free database."""
 
     @property
     def reserved(self) -> list[int]:
@@ -165,13 +168,17 @@ def give(
     with_own = [*of_projects, *(record.db for label, record in records.items() if label not in without_own)]
     taken = {*with_keys, *(() if stack["stack_backend_url"] else map(own_database, with_own))}
     last = LAST_DATABASE // 2 if is_split else max(LAST_DATABASE, first + len(entries) - 1)
+
+    def free_databases() -> list[int]:
+        had = [*of_projects, *(db for record in records.values() for db in (record.db, *record.former))]
+        used = taken | {db for results in had for db in given_databases(results, is_split)}
+        free = [db for db in range(first, last + 1) if used.isdisjoint(given_databases(db, is_split))]
+        # Every login of the stack's own Redis opens database 0, so that is given last.
+        return sorted(free, key=lambda db: db == 0 and not stack["stack_backend_url"])
+
     for position, entry in enumerate(entries):
         if entry["name"] not in records:
-            had = [*of_projects, *(db for record in records.values() for db in (record.db, *record.former))]
-            taken |= {db for results in had for db in given_databases(results, is_split)}
-            free = [db for db in range(first, last + 1) if taken.isdisjoint(given_databases(db, is_split))]
-            # Every login of the stack's own Redis opens database 0, so that is given last.
-            free.sort(key=lambda db: db == 0 and not stack["stack_backend_url"])
+            free = free_databases()
             # Of an application without a release no host tells the number. Earlier releases gave it this one.
             if f"user/{entry.get('user') or entry['name']}" in passwords:
                 free.sort(key=lambda db: db != first + position)
@@ -190,7 +197,24 @@ def give(
     only_db = first if declared else records[ONLY].db
     if not declared and not stack["stack_app_source"] and ONLY not in known:
         del records[ONLY]  # the sample leaves nothing that is worth a database
-    return Numbers([*map(filled, ordered)], only_db, renamed | records, of_projects)
+    unasked = [entry["name"] for entry in declared if "db" not in entry and records[entry["name"]].db == 0]
+    in_open = (unasked[0], next(iter(free_databases()), NONE_LEFT)) if unasked else None
+    return Numbers([*map(filled, ordered)], only_db, renamed | records, of_projects, in_open)
+
+
+def judge_open(numbers: Numbers, stack: StackVariables, backends: int) -> list[Fault]:
+    """Return a fault if an application's neighbours can read its results, because these are in database 0.
+
+    Clients that Rabbitry does not run may know that number, so only the user can move them. `backends` is the
+    number of hosts with Redis. Where the applications have no users of their own, no other number would help.
+    """
+    is_separated = backends == 1 and not (stack["stack_backend_url"] or stack["stack_default_logins"])
+    if not (numbers.in_open and is_separated and len(stack["stack_apps"] or ()) > 1):
+        return []
+    name, free = numbers.in_open
+    message = f"the application `{name}` has Redis database 0, which the other applications can read"
+    move = f"move its data to the free database {free} as docs/team.md says; or " if free > 0 else ""
+    return [Fault(message, f"{move}to accept that, write `db: 0` into its entry in `stack_apps`")]
 
 
 def _moved(record: Record, first: int) -> Record:

@@ -69,7 +69,7 @@ class Planned:
     refused: list[Any]
     faults: list[Fault]
     plan: Vars | None
-    records: Mapping[str, numbers.Record]
+    numbered: numbers.Numbers
     """The applications' numbers, which count as given once preflight has saved them."""
     failures: list[Fault]
     """Why valid variables make no plan together. Preflight has a better message for most causes."""
@@ -142,7 +142,7 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
         + projects.settings_faults(given),
         failures=failures,
         plan=made,
-        records=numbered.records,
+        numbered=numbered,
     )
 
 

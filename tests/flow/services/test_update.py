@@ -25,6 +25,7 @@ def stack():
         checkout = clone_released(host, RELEASE)
         host.run(["cp", "-r", APP["source"], SOURCE])
         apps = [{**app, "source": SOURCE} for app in APPS]
+        apps[0]["db"] = 0
         host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps({"stack_apps": apps}))
         checkout.inv("up", seconds=900)
         pull_today(checkout)

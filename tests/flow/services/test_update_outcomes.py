@@ -38,7 +38,8 @@ def stack(request):
     host = Host.start("trixie", "systemd", label="update-outcomes")
     try:
         checkout = clone_released(host, RELEASES[request.param])
-        host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps({"stack_apps": APPS}))
+        apps = [{**APPS[0], "db": 0}, *APPS[1:]]
+        host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps({"stack_apps": apps}))
         checkout.inv("up", seconds=900)
         for seconds in ("0", "never", "0", "0"):
             checkout.inv("call", "orders.step", "1", "pack", seconds, "--app", "early", check=False)

@@ -36,7 +36,7 @@ def up(projects, *, has_watcher, wait=WAIT, longest_task=LONGEST_TASK):
         "stack_broker": projects[0].broker,
         "stack_watch": has_watcher,
         "stack_flower_enabled": False,
-        "stack_apps": [project.entry() for project in projects],
+        "stack_apps": [{**project.entry(), "db": db} for db, project in enumerate(projects)],
     }
     (CLONE / "inventory/group_vars/local.yml").write_text(json.dumps(decisions))
     run("./inv", "up")

@@ -133,3 +133,22 @@ def test_a_damaged_record_is_not_replaced_by_a_guess(tmp_path):
     (tmp_path / "secrets/numbers/shop.json").write_text("{")
     with pytest.raises(ValueError, match=r"shop\.json` cannot be used"):
         up(tmp_path, "shop")
+
+
+@pytest.mark.parametrize(
+    ("entries", "variables", "is_refused"),
+    [
+        ([{"name": "shop"}, {"name": "blog"}], {}, True),
+        ([{"name": "shop", "db": 0}, {"name": "blog"}], {}, False),
+        ([{"name": "shop", "db": 2}, {"name": "blog"}], {}, False),
+        ([{"name": "shop"}], {}, False),
+        ([{"name": "shop"}, {"name": "blog"}], {"stack_default_logins": True}, False),
+        ([{"name": "shop"}, {"name": "blog"}], {"stack_backend_url": "redis://h"}, False),
+    ],
+)
+def test_only_the_user_leaves_an_application_in_database_0_beside_others(entries, variables, is_refused):
+    stack = {**STACK, "stack_default_logins": False, "stack_apps": entries, **variables}
+    given = numbers.give(stack, {"shop": numbers.Record(0), "blog": numbers.Record(1)})
+    faults = numbers.judge_open(given, stack, 1)
+    assert ["free database 2" in fault.hint for fault in faults] == ([True] if is_refused else [])
+    assert not numbers.judge_open(given, stack, 3)
