@@ -31,7 +31,7 @@ def counted(checkout: Checkout, apps: Mapping[str, Mapping[str, object]], task: 
             for word in ("received", "succeeded"):
                 counts[f"`{word}` in the log of {name}"] = len(re.findall(rf"Task {task}\[\S+\] {word}", log))
         if "flower" in keys["task_records"]:
-            login = "flower:" + secrets.get(f"flower/{name}", secrets["flower"])
+            login = "flower:" + secrets.get(f"flower/{name}", secrets.get("flower", ""))
             metrics = host.script(FETCH.format(login=login, port=flowers[name]["port"]))
             events = re.findall(
                 rf'flower_events_total\{{task="{task}",type="task-succeeded".*\}} (\S+)', metrics

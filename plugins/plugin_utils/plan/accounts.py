@@ -80,14 +80,16 @@ def accounts(servers: Servers, apps: Sequence[App], current: str = "") -> Accoun
 
 def _has_own_logins(servers: Servers, app: App, apps: Sequence[App], current: str) -> bool:
     """An application gets logins of its own with a neighbour, and keeps them: its clients have them, and the
-    neighbour's data stays. One project's run restarts no other, so a project that is set up gets them at its
-    own `up`, or with new passwords.
+    neighbour's data stays. One project's run restarts nothing else, so beside projects an application that is
+    set up gets them at its own `up`, or with new passwords.
     """
     inputs, in_use = servers.inputs, servers.inputs.stored.in_use
     if f"flower/{app['label']}" in in_use:
         return True
-    is_meant = app["label"] == current and inputs.servers_only is not None
-    is_kept = app.get("project") and app["secret"] in in_use and in_use.get("redis") == servers.redis_password
+    is_meant = app["label"] == current if current else not app.get("project")
+    is_meant = is_meant and inputs.servers_only is not None
+    is_set_up = app["secret"] in in_use and in_use.get("redis") in (None, servers.redis_password)
+    is_kept = is_set_up and any(one.get("project") for one in apps)
     return (len(apps) > 1 or len({*inputs.stored.databases}) > 1) and (is_meant or not is_kept)
 
 
