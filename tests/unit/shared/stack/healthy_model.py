@@ -127,6 +127,7 @@ WANTED = Wanted(
 SEEN: dict[str, Any] = {
     "ahead": [0.0, 0.1],
     "permits_deprecated": False,
+    "needs_quorum": False,
     "applications": {},
     "ports": {"open": [], "has_address": False},
     "os": system_with(

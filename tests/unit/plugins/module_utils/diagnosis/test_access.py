@@ -167,7 +167,7 @@ def test_a_refused_write_names_the_path_with_the_attribute(tmp_path, monkeypatch
     def ioctl(descriptor, *_):
         return struct.pack("=II", 0x10 * os.path.samestat(os.fstat(descriptor), fixed.stat()), 0)
 
-    monkeypatch.setattr(obstacles.fcntl, "ioctl", ioctl)
+    monkeypatch.setattr(obstacles.files.fcntl, "ioctl", ioctl)
     error = obstacles.explained(OSError(errno.EPERM, "Operation not permitted", str(file)))
     assert error.message.startswith(f"`{file}` cannot be written: ") and "`immutable`" in error.message
     assert error.hint == f"sudo chattr -i {fixed}"

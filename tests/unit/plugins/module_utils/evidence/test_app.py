@@ -158,7 +158,7 @@ def test_the_application_s_own_secrets_are_known(tmp_path: Path, monkeypatch: py
 
 
 def test_a_failure_of_our_own_reading_is_no_failed_import(tmp_path: Path) -> None:
-    told = ask(tmp_path, SOURCE + "app.conf.broker_transport_options = ['no mapping']\n")
+    told = ask(tmp_path, SOURCE + "app.conf.beat_schedule = {'a': 'no mapping'}\n")
     assert told["error"] == "" and "AttributeError" in told["unread"]
 
 
