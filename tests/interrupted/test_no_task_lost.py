@@ -117,6 +117,10 @@ def shop(request, tmp_path_factory):
         host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps(settings))
         shop.inv("up")
         if release:
+            # Its worker lists a task as running for ever, if the broker restarts during it.
+            shop.hold("listed")
+            host.run(["systemctl", "restart", shop.broker], seconds=240)
+            host.run(["touch", f"{DATA}/listed"])
             pull_today(Checkout(host))
             shop.inv("up")
         host.run("sync --file-system /srv")

@@ -16,6 +16,7 @@ import time
 import uuid
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from datetime import UTC
 from importlib import import_module
 from pathlib import Path
 from typing import Any, TypedDict
@@ -100,7 +101,18 @@ class Workers:
                 "limit": self.limit(task["name"]),
             }
             for task in {one["id"]: one for one in (*reserved, *active)}.values()
+            if not self._has_ended(task["id"], task.get("time_start"))
         ]
+
+    def _has_ended(self, identifier: str, began: float | None) -> bool:
+        """Whether a run has stored its result. Without the patch `running_tasks`, Celery before 5.6.3 goes on
+        listing a run during which the worker has lost its connection.
+        """
+        if began and time.time() - began > ANSWER:
+            with suppress(Exception):  # the application's backend may have no results, or no times
+                done = self.app.AsyncResult(identifier).date_done
+                return bool(done.replace(tzinfo=done.tzinfo or UTC).timestamp() > began)
+        return False
 
     def limit(self, name: str) -> float:
         """The longest time limit of a task, 0 without one."""

@@ -33,6 +33,7 @@ FAULTS = {
     "result_retries": (["lost", "lost", "lost"], ["stored", "stored", "lost"]),
     "renewed_holds": ([], [15, "ZADD", "unacked_index", "XX", ["held"]]),
     "delivery_limit": ([30, []], [20, []]),
+    "running_tasks": ([], ["begun"]),
     "gathered_events": ([10, 10], [0, 1]),
     "countdown_prefetch": (8, 20),
     "short_mingle": ([True, True, True], [False, True, True]),

@@ -13,6 +13,7 @@ FOR_QUORUM = {
     "missing_queues": (5, 6),
     "retry_headers": (5, 6, 3),
 }
+FIXED_IN = {**FOR_QUORUM, "running_tasks": (5, 6, 3)}
 
 
 class EachPatch:
@@ -31,7 +32,7 @@ class EachPatch:
             assert without["seen"] == "no such step" and name not in patched["applied"]
         elif name in FOR_QUORUM and patched["celery"] < [5, 5]:
             assert name not in patched["applied"]
-        elif name in FOR_QUORUM and tuple(patched["celery"]) >= FOR_QUORUM[name]:
+        elif name in FIXED_IN and not (5, 3) <= tuple(patched["celery"]) < FIXED_IN[name]:
             assert without["seen"] == FAULTS[name][1] and name not in patched["applied"]
         else:
             assert (without["seen"], patched["seen"]) == FAULTS[name]

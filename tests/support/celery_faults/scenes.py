@@ -12,8 +12,10 @@ import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from importlib.util import find_spec
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import celery
 import celery.apps.worker
@@ -106,6 +108,20 @@ def unconfirmed_events(cluster):
         own.send("task-progress")
     app.send_task("shop.sell", ignore_result=True)
     return [confirmed for _, confirmed in cluster.published]
+
+
+def running_tasks(cluster):
+    """The jobs whose ends a pool still waits for after a lost connection."""
+    from celery.concurrency.asynpool import RUN, AsynPool
+
+    worker(shop())
+    pool = Mock(_state=RUN, synack=False, _active_writers=set(), _cache={})
+    for name in ("begun", "waiting"):
+        pool._cache[name] = job = Mock(_accepted=name == "begun", _writer=lambda: None, ready=lambda: False)
+        job.discard = partial(pool._cache.pop, name)
+    pool._all_inqueues, pool._fileno_to_inq, pool._busy_workers = set(), {}, set()
+    AsynPool.flush(pool)
+    return [*pool._cache]
 
 
 def gathered_events(cluster):

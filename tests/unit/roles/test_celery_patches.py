@@ -24,7 +24,8 @@ ONE_HOST = {
     "RABBITRY_QUEUE_TYPE": "classic",
 }
 OF_A_WORKER = sorted(
-    {*FAULTS} - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers", "renewed_holds"}
+    {*FAULTS}
+    - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers", "renewed_holds", "running_tasks"}
 )
 # {patch: a statement that takes away what the patch relies on}
 MOVED = {

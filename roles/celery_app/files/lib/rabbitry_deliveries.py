@@ -1,4 +1,4 @@
-"""The work of the patch `delivery_limit`, which rabbitry_patches.py describes and applies."""
+"""The work of the patches `delivery_limit` and `running_tasks`, which rabbitry_patches.py applies."""
 
 from __future__ import annotations
 
@@ -56,3 +56,17 @@ def limit_deliveries(worker: Any) -> None:
             return False
 
     Task.Request = LimitedRequest
+
+
+def keep_running_jobs() -> None:
+    """Keep the jobs that the pool's processes have begun when it drops the others, as Celery 5.6.3 does."""
+    from celery.concurrency.asynpool import AsynPool
+
+    usual = AsynPool.flush
+
+    def flush(self: AsynPool) -> None:
+        begun = {number: job for number, job in self._cache.items() if job._accepted}
+        usual(self)
+        self._cache.update({number: job for number, job in begun.items() if not job.ready()})
+
+    AsynPool.flush = flush

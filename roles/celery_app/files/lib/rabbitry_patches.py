@@ -10,7 +10,6 @@ import logging
 import os
 import re
 from collections.abc import Callable
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
 from importlib import import_module
@@ -140,7 +139,7 @@ def patch_worker(instance: Any, **_: object) -> None:
     is_amqp = instance.app.connection_for_read().transport.driver_type == "amqp"
     patch_client(is_amqp)
     patch_service(instance.app)
-    wanted = [delivery_limit, gathered_events, short_mingle]
+    wanted = [delivery_limit, gathered_events, short_mingle, running_tasks]
     patch_for_redis(instance)
     if is_amqp:
         wanted += [command_queue, delayed_delivery, countdown_prefetch]
@@ -172,20 +171,7 @@ def refused_commands() -> None:
 
     The setting `broker_transport` cannot do this: kombu forgets that class when it fails over to a node.
     """
-    from amqp.exceptions import MessageNacked
-    from kombu.transport import pyamqp
-
-    class TolerantChannel(pyamqp.Connection.Channel):
-        def basic_publish_confirm(self, *args: Any, **options: Any) -> Any:
-            exchange = options.get("exchange", "")
-            if not (exchange.endswith(".pidbox") or exchange in event_exchanges):
-                return super().basic_publish_confirm(*args, **options)
-            # A channel that has carried a task gets a confirm for each message.
-            send = super().basic_publish_confirm if self._confirm_selected else super().basic_publish
-            with suppress(MessageNacked):
-                return send(*args, **options)
-
-    pyamqp.Connection.Channel = TolerantChannel
+    import_module("rabbitry_sending").unconfirm_commands(event_exchanges)
 
 
 @patch(
@@ -206,6 +192,15 @@ def waiting_sends(app: Any) -> None:
     `task_publish_retry_policy` cannot do this: kombu gives a new connection up after four seconds anyway.
     """
     import_module("rabbitry_sending").wait_for_broker(app)
+
+
+@patch("celery", "celery.concurrency.asynpool:AsynPool.flush", since=(5, 3), before=(5, 6, 3))
+def running_tasks(worker: Any) -> None:
+    """Let the pool `prefork` learn the end of a task that was running when the worker lost its connection.
+
+    The worker would list that task as running for ever, and a deployment would wait for it.
+    """
+    import_module("rabbitry_deliveries").keep_running_jobs()
 
 
 @patch("redis", "redis.sentinel:Sentinel.discover_master", since=(3,))

@@ -1,4 +1,4 @@
-"""How tasks are sent: with publisher confirms, and by the patches `confirm_timeout` and `waiting_sends`."""
+"""How tasks are sent: with publisher confirms, and with the patches that these need."""
 
 from __future__ import annotations
 
@@ -6,6 +6,8 @@ import logging
 import os
 import socket
 import time
+from collections.abc import Container
+from contextlib import suppress
 from typing import Any
 
 from amqp import spec
@@ -37,6 +39,22 @@ def confirm_by_default(app: Any) -> None:
         return connection
 
     app.connection_for_write = connection_for_write
+
+
+def unconfirm_commands(event_exchanges: Container[str]) -> None:
+    """Give kombu a channel that asks for no confirm of a command, a reply or an event."""
+
+    class TolerantChannel(pyamqp.Connection.Channel):
+        def basic_publish_confirm(self, *args: Any, **options: Any) -> Any:
+            exchange = options.get("exchange", "")
+            if not (exchange.endswith(".pidbox") or exchange in event_exchanges):
+                return super().basic_publish_confirm(*args, **options)
+            # A channel that has carried a task gets a confirm for each message.
+            send = super().basic_publish_confirm if self._confirm_selected else super().basic_publish
+            with suppress(MessageNacked):
+                return send(*args, **options)
+
+    pyamqp.Connection.Channel = TolerantChannel
 
 
 def limit_confirms() -> None:
