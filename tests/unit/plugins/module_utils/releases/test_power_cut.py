@@ -51,7 +51,7 @@ def test_only_emptied_passwords_are_dropped(tmp_path):
     assert passwords.read_generated(tmp_path) == {"redis": "x"}
 
 
-@pytest.mark.parametrize("name", ["hosts/one.crt", "next-ca.crt", "former-ca.key"])
+@pytest.mark.parametrize("name", ["hosts/one.crt", "next-ca.crt", "former-ca.crt"])
 def test_a_certificate_that_was_given_up_is_not_taken_from_the_hosts(tmp_path, name):
     path = tmp_path / "secrets/certificates" / name
     path.parent.mkdir(parents=True)

@@ -27,9 +27,9 @@ CHECKS = (
 )
 
 
-def leaf(days: int = 0, *names: str, ca: Pair = CA) -> Pair:
-    """One that was issued some days ago."""
-    return authority.issue(ca, "web1", names, NOW - timedelta(days=days))
+def leaf(days: int = 90, *names: str, ca: Pair = CA) -> Pair:
+    """One that ends in some days."""
+    return authority.issue(ca, "web1", names, NOW + timedelta(days=days - authority.LEAF_DAYS))
 
 
 def troubles(served: dict[str, Any], files: dict[str, str] | None = None) -> dict[str, str]:
@@ -44,14 +44,14 @@ def troubles(served: dict[str, Any], files: dict[str, str] | None = None) -> dic
     ("pair", "host", "check", "says"),
     [
         (leaf(), "127.0.0.1", "", ""),
-        (leaf(59), "127.0.0.1", "", ""),
-        (leaf(72), "127.0.0.1", "ends_soon", "the certificate of rabbitmq-server expires in 18 days"),
-        (leaf(100), "127.0.0.1", "ended", "has expired"),
+        (leaf(31), "127.0.0.1", "", ""),
+        (leaf(18), "127.0.0.1", "ends_soon", "the certificate of rabbitmq-server expires in 18 days"),
+        (leaf(-10), "127.0.0.1", "ended", "has expired"),
         (leaf(ca=authority.new_ca()), "127.0.0.1", "unknown_ca", "is not signed by a CA that clients trust"),
         # The CA's own one is for no server at all.
         (CA, "127.0.0.1", "other_name", "is valid for nobody, but clients connect to `127.0.0.1`"),
         (
-            leaf(0, "db-2"),
+            leaf(90, "db-2"),
             OTHER_ADDRESS,
             "other_name",
             "is valid for `db-2`, `localhost`, `127.0.0.1`, `0:0:0:0:0:0:0:1`, but clients connect to "
