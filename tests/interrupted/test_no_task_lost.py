@@ -241,7 +241,8 @@ def test_plain_celery_loses_tasks_in_an_alarm(shop):
 
 @pytest.mark.usefixtures("rabbitmq")
 def test_without_the_attributes_a_cut_loses_tasks_and_the_screens_say_so(shop):
-    shop.host.run("chattr -R -S -D /var/lib/rabbitmq; sync --file-system /var/lib")
+    shop.host.run("apt-get install --yes e2fsprogs", seconds=240)
+    shop.host.run("find /var/lib/rabbitmq -type d,f -exec chattr -S -D {} + && sync --file-system /var/lib")
     smoke = shop.inv("smoke", check=False)
     assert smoke.rc == 1 and "does not flush its writes at once" in smoke.text
     assert "lacks the attribute `S`" in shop.inv("doctor", check=False).text
