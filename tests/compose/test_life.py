@@ -59,7 +59,7 @@ def test_no_layer_of_the_build_keeps_the_variables(stack: Contained) -> None:
 
 def test_smoke_keeps_every_promise(stack: Contained) -> None:
     answer = json.loads(stack.inv("smoke", "--json").out)
-    assert answer["kept"] and len(answer["promises"]) == 23
+    assert answer["kept"] and len(answer["promises"]) == 24
 
 
 def test_a_second_up_changes_nothing(stack: Contained) -> None:
