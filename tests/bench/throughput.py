@@ -153,7 +153,8 @@ def one_round(host: Host, contest: Contest, pool: str, count: int) -> list[dict[
         publisher = command(name, "python", "-c", PUBLISHER, queue, str(count))
         contenders[name] = {"publisher": publisher, "worker": worker.pid()}
     program = command(APP_OF_PLAIN, "python", "-c", Path(__file__).with_name("turns.py").read_text("utf-8"))
-    asked = json.dumps({"count": count, "contenders": contenders})
+    password = json.loads(host.read(f"{CLONE}/.state/local/secrets.json"))["redis"]
+    asked = json.dumps({"count": count, "password": password, "contenders": contenders})
     return json.loads(host.run(program, stdin=asked, seconds=DEADLINE).out)
 
 

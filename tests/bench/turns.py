@@ -1,7 +1,8 @@
 """Runs on a host: lets publishers, and then workers, work by short turns, and prints what each did a second.
 
 A machine's speed drifts within seconds, so contenders are stopped and continued five times a second. Reads
-{"count": tasks, "contenders": {name: {"publisher": its command line, "worker": its process group}}}.
+{"count": tasks, "password": that of Redis's default user, which opens every application's database,
+"contenders": {name: {"publisher": its command line, "worker": its process group}}}.
 """
 
 from __future__ import annotations
@@ -65,8 +66,7 @@ def publish(commands: Mapping[str, list[str]], count: int) -> dict[str, float]:
 def main() -> None:
     asked = json.load(sys.stdin)
     count, contenders = asked["count"], asked["contenders"]
-    url = os.environ["CELERY_RESULT_BACKEND"]
-    client = redis.Redis.from_url(url)
+    client = redis.Redis(password=asked["password"])
 
     def results() -> int:
         # Results expire; the keys of Redis as a broker do not.
@@ -74,8 +74,8 @@ def main() -> None:
 
     def exact_results() -> int:
         # Keys of the record expire too, and some come and go. A search is too slow for each turn.
-        urls = (f"{url.rpartition('/')[0]}/{name.removeprefix('db')}" for name in client.info("keyspace"))
-        return sum(len({*redis.Redis.from_url(one).scan_iter("celery-task-meta-*", 10_000)}) for one in urls)
+        each = (redis.Redis(password=asked["password"], db=int(name[2:])) for name in client.info("keyspace"))
+        return sum(len({*one.scan_iter("celery-task-meta-*", 10_000)}) for one in each)
 
     workers = {name: one["worker"] for name, one in contenders.items()}
     send_signal(workers.values(), signal.SIGSTOP)
