@@ -207,7 +207,8 @@ def started(host: Host, cursor: str) -> dict[str, int]:
 
 
 def finished(rotated: Rotated) -> set[str]:
-    command = ["journalctl", f"--after-cursor={rotated.cursor}", "-o", "cat", "-u", WORKER]
+    """The tasks that have succeeded, in the worker or in the temporary one that works during its turn."""
+    command = ["journalctl", f"--after-cursor={rotated.cursor}", "-o", "cat"]
     return set(SUCCEEDED.findall(rotated.host.run(command).out))
 
 
