@@ -110,8 +110,10 @@ class Workers:
         """
         if began and time.time() - began > ANSWER:
             with suppress(Exception):  # the application's backend may have no results, or no times
-                done = self.app.AsyncResult(identifier).date_done
-                return bool(done.replace(tzinfo=done.tzinfo or UTC).timestamp() > began)
+                # A database backend sets `date_done` for a task's progress too.
+                if (result := self.app.AsyncResult(identifier)).ready():
+                    done = result.date_done
+                    return bool(done.replace(tzinfo=done.tzinfo or UTC).timestamp() > began)
         return False
 
     def limit(self, name: str) -> float:
