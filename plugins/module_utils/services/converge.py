@@ -341,12 +341,9 @@ class Converge:
     def _prune(self, wanted: set[str]) -> None:
         entries = [e for e in self.ledger.entries if e["kind"] == "service"]
         # A temporary worker that runs may have long tasks: the rollout removes it after them.
-        temporary = [one for one in self.recorded() if one.name in {name + TEMPORARY for name in wanted}]
-        wanted |= (
-            {name for name, state in self.control.states(temporary).items() if state.pid}
-            if temporary
-            else set()
-        )
+        names = {name + TEMPORARY for name in wanted}
+        if temporary := [one for one in self.recorded() if one.name in names]:
+            wanted |= {name for name, state in self.control.states(temporary).items() if state.pid}
         self.remove(
             [e["name"] for e in entries if e["name"] not in wanted or e["supervisor"] != self.control.kind]
         )
