@@ -8,7 +8,7 @@ import json
 import sys
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.hints import printed
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import printed
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError, refusal
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import pythons, requirements, uv
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.install import PackageInstaller

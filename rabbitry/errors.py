@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Fault as Fault
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Kind as Kind
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editing as editing
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached as not_reached
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import paging as paging
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import Fault as Fault
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import Kind as Kind
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import editing as editing
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import not_reached as not_reached
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import paging as paging
 
 # The exit code of a command that Ctrl-C or another signal has ended.
 INTERRUPTED = 130

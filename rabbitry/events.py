@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any, Literal
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.tracebacks import essentials
 
 from rabbitry.errors import Fault, Kind, not_reached, paging
 

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry import spelling
 from rabbitry.errors import StackError, editing

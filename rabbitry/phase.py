@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 
 
 @dataclass

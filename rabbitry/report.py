@@ -17,8 +17,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TextIO
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import hints
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import hints
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 
 from rabbitry import terminal_text
 from rabbitry.errors import INTERRUPTED, Fault, StackError

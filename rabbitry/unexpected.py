@@ -9,7 +9,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import cache
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError, Unexpected
 
 from rabbitry import report
 from rabbitry.errors import Crash, Fault, paging

@@ -165,7 +165,7 @@ def _without_flushes() -> Iterator[None]:
     with pytest.MonkeyPatch.context() as patch:
         for name in ("flush_descriptor", "flush_filesystems"):
             patch.setattr(
-                f"ansible_collections.rabbitry.stack.plugins.module_utils.files.{name}", lambda *_: None
+                f"ansible_collections.rabbitry.stack.plugins.module_utils.host.files.{name}", lambda *_: None
             )
         yield
 

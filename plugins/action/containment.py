@@ -13,9 +13,9 @@ from typing import Any, Final
 import yaml
 from ansible.errors import AnsibleActionFail
 
-from ..module_utils import files
 from ..module_utils.containers import build_secrets
 from ..module_utils.containers.docker_cli import has_buildkit
+from ..module_utils.host import files
 from ..module_utils.packing import pack
 from ..module_utils.releases import archive
 from ..module_utils.releases.installing import image as release_image

@@ -9,7 +9,7 @@ from typing import Any
 import yaml
 from ansible.errors import AnsibleActionFail
 
-from ..module_utils import files
+from ..module_utils.host import files
 from ..plugin_utils import dry_state
 from .from_disk import Action
 

@@ -23,9 +23,8 @@ from ansible.module_utils.common.json import Direction, get_module_decoder, get_
 from ansible.plugins.action import ActionBase
 from ansible.release import __version__ as ANSIBLE_VERSION
 
-from ..module_utils import programs
-from ..module_utils.errors import as_hinted
-from ..module_utils.host import downloads
+from ..module_utils.host import downloads, programs
+from ..module_utils.messages.errors import as_hinted
 from ..plugin_utils import host_code
 from ..plugin_utils.supported import is_newer_than_tested
 

@@ -10,7 +10,7 @@ from typing import Any
 from ansible import context
 
 from ..module_utils.arguments.guard import ARGUMENTS
-from ..module_utils.layout import LINUX
+from ..module_utils.host.layout import LINUX
 from ..plugin_utils import dry_state, guard, passwords, tags
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.inventory import numbers

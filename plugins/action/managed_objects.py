@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 from typing import Any
 
-from ..module_utils import files
+from ..module_utils.host import files
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.preflight.managed.managed_logins import judge_objects
 from .from_disk import ModuleRunner

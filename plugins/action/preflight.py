@@ -16,9 +16,9 @@ from ansible.utils.display import Display
 
 from ..module_utils.arguments.preflight import ARGUMENTS
 from ..module_utils.containers.engine import Engine
-from ..module_utils.hints import printed
-from ..module_utils.probe.answer import HostFacts
-from ..module_utils.probe.request import ProbeRequest
+from ..module_utils.facts.preflight.answer import HostFacts
+from ..module_utils.facts.preflight.request import ProbeRequest
+from ..module_utils.messages.hints import printed
 from ..plugin_utils import dry_state, passwords, reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal

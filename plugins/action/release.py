@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.hints import printed
+from ..module_utils.messages.hints import printed
 from ..module_utils.releases import archive, transfer
 from ..plugin_utils import send_file
 from ..plugin_utils.collection import resolve_inventory_path

@@ -7,8 +7,8 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ..module_utils.current_run import LEASE
-from ..module_utils.hints import for_ansible
+from ..module_utils.messages.hints import for_ansible
+from ..module_utils.records.current_run import LEASE
 from ..plugin_utils import dry_state, passwords, run_owner
 from .from_disk import ModuleRunner
 

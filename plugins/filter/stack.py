@@ -10,7 +10,7 @@ from ansible.errors import AnsibleFilterError
 from jinja2 import pass_context
 from jinja2.runtime import Context
 
-from ..module_utils.layout import stable_path
+from ..module_utils.host.layout import stable_path
 from ..module_utils.packages import libraries
 from ..module_utils.rabbitmq import cluster, exported, objects
 from ..module_utils.releases import shell_environment

@@ -36,7 +36,7 @@ from typing import Any
 from ansible.errors import AnsibleParserError
 from ansible.plugins.inventory import BaseInventoryPlugin
 
-from ..module_utils import projects
+from ..module_utils.stack import projects
 from ..plugin_utils.collection import default_variables, version_fault
 from ..plugin_utils.plan.projects import with_absolute_paths
 from ..plugin_utils.schema.stack import DEFAULTS_GROUP, GROUPS

@@ -11,7 +11,8 @@ from typing import Any
 
 from ansible.module_utils import basic
 
-from . import hints, programs
+from .host import programs
+from .messages import hints
 
 
 @contextmanager
@@ -34,7 +35,7 @@ def ansible_module(
     try:
         yield module
     except Exception as caught:
-        from .obstacles import explained
+        from .host.obstacles import explained
 
         error = explained(caught)
         place = f" on {socket.gethostname()}"

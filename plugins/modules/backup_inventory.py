@@ -46,7 +46,7 @@ from pathlib import Path
 
 from ..module_utils.arguments.backup_inventory import ARGUMENTS
 from ..module_utils.backup import age, controller_copy
-from ..module_utils.errors import HintedError
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 
 

@@ -10,10 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.arguments.broker import ARGUMENTS
-from ..module_utils.changes import removal
-from ..module_utils.errors import HintedError
-from ..module_utils.layout import SUDO
-from ..module_utils.ledger import Entry, Ledger
+from ..module_utils.host.layout import SUDO
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import definitions, feature_flags, grants, restore, safe_to_stop
 from ..module_utils.rabbitmq.argument_spec import with_definitions
@@ -24,6 +22,8 @@ from ..module_utils.rabbitmq.management_api import ApiError
 from ..module_utils.rabbitmq.objects import Fields
 from ..module_utils.rabbitmq.prune import Pruning
 from ..module_utils.rabbitmq.renewal import Renewal
+from ..module_utils.records.changes import removal
+from ..module_utils.records.ledger import Entry, Ledger
 
 DOCUMENTATION = r"""
 module: broker

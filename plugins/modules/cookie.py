@@ -6,7 +6,7 @@ from __future__ import annotations
 import socket
 
 from ..module_utils.arguments.cookie import ARGUMENTS
-from ..module_utils.errors import HintedError
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import erlang_cookie
 

@@ -9,10 +9,9 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.arguments.definitions import ARGUMENTS
-from ..module_utils.errors import Fault
-from ..module_utils.ledger import Ledger
+from ..module_utils.messages.errors import Fault
+from ..module_utils.messages.phrases import some
 from ..module_utils.module import ansible_module
-from ..module_utils.phrases import some
 from ..module_utils.rabbitmq import definitions, grants
 from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
@@ -23,6 +22,7 @@ from ..module_utils.rabbitmq.plugins import Plugins, added_plugins
 from ..module_utils.rabbitmq.prune import Pruning, unlisted
 from ..module_utils.rabbitmq.renewal import Renewal
 from ..module_utils.rabbitmq.without_login import BrokerWithoutLogin, needs_administrator
+from ..module_utils.records.ledger import Ledger
 
 DOCUMENTATION = r"""
 module: definitions

@@ -43,7 +43,7 @@ family:
 """
 
 from ..module_utils.containers import engine
-from ..module_utils.layout import LINUX
+from ..module_utils.host.layout import LINUX
 from ..module_utils.module import ansible_module
 
 

@@ -68,12 +68,12 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ..module_utils.arguments.evidence import ARGUMENTS
-from ..module_utils.errors import HintedError
-from ..module_utils.evidence import collect, status
-from ..module_utils.evidence.question import Question
-from ..module_utils.model import Stack
+from ..module_utils.facts.evidence import collect, status
+from ..module_utils.facts.evidence.question import Question
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.services.control import SupervisorError
+from ..module_utils.stack.model import Stack
 from ..module_utils.watch import report
 
 COLLECTORS: dict[str, Callable[[Mapping[str, Any]], object]] = {

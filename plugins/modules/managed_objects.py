@@ -9,7 +9,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.arguments.managed_objects import ARGUMENTS
-from ..module_utils.errors import HintedError
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.rabbitmq import managed
 from ..module_utils.rabbitmq.amqp import AmqpError, Connection

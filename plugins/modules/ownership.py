@@ -70,12 +70,12 @@ import socket
 from functools import partial
 
 from ..module_utils.arguments.ownership import ARGUMENTS
-from ..module_utils.changes import Changes
-from ..module_utils.drift.ownership import Ownership
-from ..module_utils.errors import HintedError
-from ..module_utils.ledger import load_all
+from ..module_utils.facts.drift.ownership import Ownership
+from ..module_utils.messages.errors import HintedError
+from ..module_utils.messages.phrases import some
 from ..module_utils.module import ansible_module
-from ..module_utils.phrases import some
+from ..module_utils.records.changes import Changes
+from ..module_utils.records.ledger import load_all
 from ..module_utils.services import request, restarts, supervisor
 
 

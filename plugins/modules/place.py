@@ -203,11 +203,11 @@ hint:
 """
 
 from ..module_utils.arguments.place import ARGUMENTS
-from ..module_utils.ledger import Ledger
 from ..module_utils.maintenance import new_account
 from ..module_utils.module import ansible_module
 from ..module_utils.placement import provisional
 from ..module_utils.placement.place import Placement
+from ..module_utils.records.ledger import Ledger
 from ..module_utils.releases.permissions import trees_of
 
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import socket
 
-from ..module_utils.errors import HintedError
+from ..module_utils.facts.preflight.host_facts import ARGUMENTS, collect
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.packages.errors import PackageError
-from ..module_utils.probe.host_facts import ARGUMENTS, collect
 
 DOCUMENTATION = r"""
 module: probe

@@ -12,8 +12,8 @@ from typing import Any
 
 from ..module_utils.arguments.redis_member import ARGUMENTS
 from ..module_utils.arguments.spec import defaults
-from ..module_utils.errors import HintedError
-from ..module_utils.files import write as write_file
+from ..module_utils.host.files import write as write_file
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
 from ..module_utils.redis import failover
 from ..module_utils.redis.client import NotReady, Refused

@@ -4,8 +4,8 @@
 from __future__ import annotations
 
 from ..module_utils.arguments.redis_save import ARGUMENTS
-from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
+from ..module_utils.records.ledger import Ledger
 from ..module_utils.redis import persistence
 
 DOCUMENTATION = r"""

@@ -9,10 +9,10 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.arguments.redis_settings import ARGUMENTS
 from ..module_utils.arguments.spec import defaults, extended
-from ..module_utils.errors import HintedError
-from ..module_utils.ledger import ROOT, Ledger
-from ..module_utils.ledger_entry import Facts
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
+from ..module_utils.records.ledger import ROOT, Ledger
+from ..module_utils.records.ledger_entry import Facts
 from ..module_utils.redis import settings
 from ..module_utils.redis.client import NotReady, Refused
 from ..module_utils.redis.settings import Outcome, Server

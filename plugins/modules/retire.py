@@ -111,15 +111,15 @@ log:
 from contextlib import suppress
 from pathlib import Path
 
-from ..module_utils import seal
 from ..module_utils.arguments.retire import ARGUMENTS
+from ..module_utils.facts.preflight import foreign_servers, unrecorded
 from ..module_utils.gate.ledgers import AllLedgers
 from ..module_utils.module import ansible_module
 from ..module_utils.packages import managers
 from ..module_utils.packages.errors import PackageError
 from ..module_utils.packages.transaction import STATE, Transactions
 from ..module_utils.placement.uninstall_report import UninstallReport
-from ..module_utils.probe import foreign_servers, unrecorded
+from ..module_utils.records import seal
 from ..module_utils.uninstall import by_ledgers
 
 TIMEOUT = 900  # seconds to wait for a package transaction that still runs

@@ -94,10 +94,10 @@ digest:
 
 from typing import Any
 
-from ..module_utils import current_run, passwords, seal
 from ..module_utils.arguments.seal import ARGUMENTS
-from ..module_utils.errors import HintedError
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
+from ..module_utils.records import current_run, passwords, seal
 from ..module_utils.services import out_of_service
 
 # The commands that start no service.

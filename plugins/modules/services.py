@@ -215,7 +215,7 @@ from ..module_utils.services import request
 def main() -> None:
     with ansible_module(request.ARGUMENTS) as module:
         if module.params["services"] is None and module.params["state"] == "stopped":
-            from ..module_utils.probe import unrecorded
+            from ..module_utils.facts.preflight import unrecorded
 
             unrecorded.refuse()
         module.exit_json(**request.execute(module.params, module.check_mode))

@@ -105,9 +105,9 @@ log:
 """
 
 from ..module_utils.arguments.shell_path import ARGUMENTS
-from ..module_utils.errors import HintedError
-from ..module_utils.ledger import Ledger
+from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
+from ..module_utils.records.ledger import Ledger
 from ..module_utils.shell_path.directories import ShellPath
 
 

@@ -149,10 +149,10 @@ from pathlib import Path
 from typing import Any
 
 from ..module_utils.arguments.venv import ARGUMENTS
-from ..module_utils.ledger import Ledger
 from ..module_utils.module import ansible_module
 from ..module_utils.packages.libraries import hint_for
 from ..module_utils.placement.provisional import undone_by_failure
+from ..module_utils.records.ledger import Ledger
 from ..module_utils.releases import manifest, repair, side_by_side
 from ..module_utils.releases.error import DeploymentError
 from ..module_utils.releases.history import History

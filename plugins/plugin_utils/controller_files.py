@@ -8,7 +8,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from ..module_utils import projects
+from ..module_utils.stack import projects
 from .passwords import LOCK
 
 # This file comes with each version of Rabbitry, and users do not change it.

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from ..module_utils.hints import as_kept
+from ..module_utils.messages.hints import as_kept
 from .schema.app_keys import DECISIONS, variable_for
 
 # The variables of the roles, and the expressions that plugins/plugin_utils/plan/table.yml sets them to.

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ..module_utils.errors import Fault as Fault
-from ..module_utils.hints import for_ansible
+from ..module_utils.messages.errors import Fault as Fault
+from ..module_utils.messages.hints import for_ansible
 
 
 def refusal(faults: Sequence[Fault]) -> dict[str, Any]:

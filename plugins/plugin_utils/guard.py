@@ -8,8 +8,8 @@ import shlex
 from contextlib import suppress
 from pathlib import Path
 
-from ..module_utils import files
-from ..module_utils.errors import editing
+from ..module_utils.host import files
+from ..module_utils.messages.errors import editing
 from .fault import Fault
 
 # The commands run the same script where they start no playbook.

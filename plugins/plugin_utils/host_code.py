@@ -12,7 +12,7 @@ import zipfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from ..module_utils.layout import LINUX
+from ..module_utils.host.layout import LINUX
 
 FOLDER = "/run/rabbitry-code"
 LEDGER = f"{LINUX.state}/ledger"

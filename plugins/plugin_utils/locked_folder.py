@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from ..module_utils import files
+from ..module_utils.host import files
 
 
 @contextmanager

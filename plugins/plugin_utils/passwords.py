@@ -10,10 +10,10 @@ from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..module_utils import files
-from ..module_utils.groups import APPLICATION_GROUPS
-from ..module_utils.passwords import read
-from ..module_utils.probe.answer import HostFacts
+from ..module_utils.facts.preflight.answer import HostFacts
+from ..module_utils.host import files
+from ..module_utils.records.passwords import read
+from ..module_utils.stack.groups import APPLICATION_GROUPS
 from .fault import Fault
 
 SECRETS = "secrets"

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
 
-from ..module_utils import files
+from ..module_utils.host import files
 
 if TYPE_CHECKING:
     from ..module_utils.arguments.release import ReleaseArguments

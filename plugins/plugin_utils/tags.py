@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ..module_utils.groups import APPLICATION, PROGRAMS, ROLES
+from ..module_utils.stack.groups import APPLICATION, PROGRAMS, ROLES
 from . import fingerprint
 from .collection import COLLECTION
 from .fault import Fault

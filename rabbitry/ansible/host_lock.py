@@ -10,10 +10,10 @@ from contextlib import contextmanager, suppress
 from itertools import chain, repeat
 from typing import Literal
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
-from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import LEASE, RENEWAL
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.current_run import LEASE, RENEWAL
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 
 from rabbitry.ansible import logins, process, ssh_login

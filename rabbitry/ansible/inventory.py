@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import STACK_GROUPS
 
 from rabbitry.ansible.inventory_files import check_files
 from rabbitry.controller import programs

@@ -10,7 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import statuses
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import statuses
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read

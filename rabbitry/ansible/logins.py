@@ -13,7 +13,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import reads
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.ssh_access import Login
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read

@@ -10,8 +10,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
 
 from rabbitry.ansible import host_lock, logins, process, run_log, ssh_access, ssh_login
 from rabbitry.ansible.inventory import is_local, without_hosts

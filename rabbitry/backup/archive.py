@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive impo
     SCHEMA,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.shapes import Manifest
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import checksum
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import checksum
 
 from rabbitry.backup import keys
 from rabbitry.errors import StackError

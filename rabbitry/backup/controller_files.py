@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import archive
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.controller_files import (
     File,
     backup_document,

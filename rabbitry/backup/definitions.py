@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import objects
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.exported import whole
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import (

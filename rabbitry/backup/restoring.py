@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive impo
     KEYS,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.folder import NOT_BACKED_UP
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts, names
 
 from rabbitry.backup import beat_schedule, data_directories, definitions, making, redis_keys

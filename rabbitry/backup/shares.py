@@ -7,11 +7,11 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive import CONTROLLER
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import Uses, database
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import IDENTITY, Fields
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import own_database
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry.backup.archive import Backup
 from rabbitry.backup.definitions import CLUSTER, GLOBAL

@@ -17,7 +17,7 @@ from inspect import Parameter, Signature, signature
 from types import ModuleType
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError, Unexpected
 from invoke.collection import Collection
 from invoke.context import Context
 from invoke.exceptions import Exit, ParseError

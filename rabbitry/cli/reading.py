@@ -10,7 +10,7 @@ from collections.abc import Collection, Sequence
 from functools import partial
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER
 
 from rabbitry import report
 from rabbitry.cli import help_text, page_text, search, wrong_turns

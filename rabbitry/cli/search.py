@@ -7,8 +7,8 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
 from rabbitry import report
 from rabbitry.cli import help_text, page_text

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.hints import without_remarks
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import without_remarks
 
 from rabbitry.cli.words import as_invoke_reads
 from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment, listed

@@ -11,7 +11,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError, Unexpected
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED, Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import log_lines
@@ -29,7 +29,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Endpoint, Host, Stack
 
 if TYPE_CHECKING:
-    from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import DockerFacts
+    from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import DockerFacts
 
 # Prints whose stack a host has. It is for the shell, because playbooks also run it before there is a Python.
 WHOSE_STACK = PRODUCT / "plugins/plugin_utils/host_environment.sh"
@@ -258,7 +258,7 @@ class Connection(ABC):
         return host_lock.renewing(lambda: hear(Waiting(self.host.name, self._awaited())))
 
     def _awaited(self) -> str:
-        return str(self.call(Call("current_run", "awaited", {}), 30))
+        return str(self.call(Call("records.current_run", "awaited", {}), 30))
 
     def _finish_tasks(self, name: str, *, stops: bool) -> list[dict[str, str]]:
         return list(
@@ -302,7 +302,7 @@ class Connection(ABC):
 
     def broker_flushes(self) -> str:
         """Whether each write of this host's RabbitMQ is flushed: `yes`, `no`, `impossible` or `unknown`."""
-        return self.peek(Call("evidence.rabbitmq_files", "flushes", {}), 5) or "unknown"
+        return self.peek(Call("facts.evidence.rabbitmq_files", "flushes", {}), 5) or "unknown"
 
     def server_output(self, service: str, argv: Sequence[str]) -> str:
         """Run a server's own tool, such as rabbitmqctl, where `service` runs, and return its output."""

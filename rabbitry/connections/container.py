@@ -8,11 +8,11 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import handover
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.log_lines import Line, Wanted
 
 from rabbitry import report
@@ -24,7 +24,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.stack.model import BROKER, App, Endpoint
 
 if TYPE_CHECKING:
-    from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import DockerFacts
+    from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import DockerFacts
 
 # The same as in roles/celery_app/tasks/contained.yml.
 DATA = "/var/tmp"

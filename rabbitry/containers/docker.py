@@ -12,9 +12,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, cast
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import RECENT_DROP
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Process, ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import service_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import RECENT_DROP
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Process, ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.public_state import PublicState
 from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
@@ -24,7 +24,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BROKER, Stack
 
 if TYPE_CHECKING:
-    from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import DockerFacts
+    from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import DockerFacts
     from docker import DockerClient
     from docker.models.containers import Container
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 
 from rabbitry import report
 from rabbitry.containers import docker

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry, Problem
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER, Entry, Problem
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.upgrades import OPENS
 
 from rabbitry import report
@@ -207,7 +207,7 @@ def _default(option: Variable) -> str:
 
 PAGE = f"{FOLDER}/README.md"
 # What the checks need of the entries, as Python: hosts have no YAML parser, and get no files but modules.
-KNOWN = "plugins/module_utils/health/known.py"
+KNOWN = "plugins/module_utils/checks/known.py"
 KNOWN_HEAD = '''"""The known problems, for the checks. Written by `./inv render` from troubleshooting/."""
 
 from .entry import Problem
@@ -251,7 +251,7 @@ def index(known: Mapping[str, Entry]) -> str:
 
 
 def known_problems(known: Mapping[str, Entry]) -> str:
-    """Return the source of health/known.py, which lists the known problems for the checks on the hosts."""
+    """Return the source of checks/known.py, which lists the known problems for the checks on the hosts."""
     rows = (
         ", ".join(f"{key.name}={getattr(entry, key.name)!r}" for key in fields(Problem))
         for entry in known.values()

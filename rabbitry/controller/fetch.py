@@ -11,7 +11,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import downloads
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked, without_logins
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import masked, without_logins
 
 from rabbitry.controller import programs
 

@@ -8,8 +8,8 @@ import re
 import shutil
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.facts_section import CallersShell
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.facts_section import CallersShell
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path import startup_files
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path.user_files import User
 

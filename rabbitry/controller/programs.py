@@ -20,7 +20,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import NoReturn
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.programs import find, search_path
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.programs import find, search_path
 
 from rabbitry.errors import StackError
 

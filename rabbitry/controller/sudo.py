@@ -12,7 +12,7 @@ import threading
 import time
 from collections.abc import Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.programs import find
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.programs import find
 
 from rabbitry import report
 from rabbitry.controller import programs

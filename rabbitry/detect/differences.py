@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import PurePosixPath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some, some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some, some_names
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import whole_project
 

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import may_be_secret
 
 from rabbitry.detect.deployment.process import Command, Process, Stage, Stated
 from rabbitry.detect.django import VARIABLE

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path, PurePosixPath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import (
     dotenv_databases,

@@ -10,8 +10,8 @@ from itertools import takewhile
 from pathlib import Path, PurePosixPath
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import editing
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import editing
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry.detect.decisions import decisions
 from rabbitry.detect.deployment.process import Stated

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import may_be_secret
 
 from rabbitry.detect import packages, web
 from rabbitry.detect.deployment.process import Command, Process, Stage

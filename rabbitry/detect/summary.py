@@ -6,8 +6,8 @@ import os
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.libraries import SYSTEM
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 
 from rabbitry.detect import database, left_out, stack_values

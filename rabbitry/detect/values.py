@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import is_secret, may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import is_secret, may_be_secret
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import (
     development_values,

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import may_be_secret
 
 from rabbitry.detect.deployment.deployments import Deployments, Start
 from rabbitry.detect.deployment.process import Command, Stage, stage_of

@@ -11,9 +11,9 @@ from dataclasses import asdict, dataclass, replace
 from functools import cached_property
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import dev_loader
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 
 from rabbitry.detect.dev_commands import Development, Kind, Start

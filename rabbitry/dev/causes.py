@@ -8,7 +8,7 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.failure import DISTRIBUTIONS
 
 from rabbitry.ansible import inventory

@@ -13,7 +13,7 @@ from functools import cache
 from itertools import count
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import dev_celery
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shell_environment import (

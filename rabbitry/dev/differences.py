@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened, some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened, some
 
 from rabbitry.dev.commands import Command
 

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing import uses
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked, may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import masked, may_be_secret
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.development_values import ON
 

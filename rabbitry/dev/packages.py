@@ -12,11 +12,10 @@ from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
-from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, trees
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.tracebacks import essentials
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import (
     build,
     kept,

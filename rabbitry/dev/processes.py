@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.dev import keeper
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
 
 from rabbitry import report
 from rabbitry.controller import programs

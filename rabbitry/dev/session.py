@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 
 from rabbitry.controller import programs
 from rabbitry.dev import causes, databases, dotenv_files, file_watcher, first_worker, workers

@@ -6,8 +6,8 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import ports, processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 
 from rabbitry.dev.processes import Process
 

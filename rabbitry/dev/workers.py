@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import cast
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_guard import FACTS
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import deprecated_features
 
 from rabbitry.dev.commands import Command

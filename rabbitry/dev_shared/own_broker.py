@@ -10,9 +10,10 @@ from pathlib import Path
 from typing import cast
 from urllib.parse import quote, unquote, urlsplit
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, masking
-from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST, GUEST_VHOST
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import masking
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.default_logins import GUEST, GUEST_VHOST
 
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BACKEND, Account, Client, Stack

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import cluster
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import application, celery_queues
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import QUEUE, Finding, subject_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import cluster
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import QUEUE, Finding, subject_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import application, celery_queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact_types import (
     AppFacts,
     Project,

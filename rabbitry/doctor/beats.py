@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.beat_command import is_beat
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.beat_command import is_beat
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry.connections.connection import Connection

@@ -10,14 +10,14 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TypedDict
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.redis_replication import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import SCHEMA, Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.facts_section import FailedTool
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import SHORT_LIFE
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.redis_replication import (
     SETTLING,
     is_settling,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import SCHEMA, Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.facts_section import FailedTool
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import SHORT_LIFE
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import HostDocument
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import HostDocument
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry import report
@@ -93,7 +93,7 @@ def with_tools(environment: Environment, collected: StackEvidence) -> StackEvide
     def run(connection: Connection) -> list[FailedTool]:
         names = [service.name for service in connection.host.services]
         failed: list[FailedTool] = connection.call(
-            Call("evidence.tools", "failing", {"services": names}), TOOLS
+            Call("facts.evidence.tools", "failing", {"services": names}), TOOLS
         )
         return failed
 

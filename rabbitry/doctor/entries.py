@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FIXES, FOLDER, Entry, Shown
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FIXES, FOLDER, Entry, Shown
 
 from rabbitry.errors import StackError
 from rabbitry.installation import PRODUCT

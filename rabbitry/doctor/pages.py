@@ -6,8 +6,8 @@ import posixpath
 import re
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import hints
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import FOLDER, Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER, Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import hints
 
 from rabbitry import report
 from rabbitry.installation import PRODUCT

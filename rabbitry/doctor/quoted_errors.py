@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.diagnosis.facts import IN_THE_WAY
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import UNKNOWN
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import problems_caused_by
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import problems_caused_by
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.service import UNKNOWN
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure.facts import IN_THE_WAY
 
 # The beginnings of the line that a finding gets.
 SURE, GUESSED = "a known error: ", "perhaps a known error: "

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.diagnosis.differences import of_service
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure.differences import of_service
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
 
 from rabbitry import report

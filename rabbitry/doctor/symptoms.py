@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from errno import errorcode
 from typing import NamedTuple
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 
 from rabbitry import report
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some_names
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some_names
 
 from rabbitry import report
 from rabbitry.controller import programs

@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions, library
 
 from rabbitry.found.environment import FoundEnvironment

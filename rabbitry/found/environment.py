@@ -12,8 +12,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, trees
 
 from rabbitry.dev_shared import dev_lock, dev_state
 from rabbitry.dev_shared.dev_watch import DevWatch

@@ -5,9 +5,15 @@ from __future__ import annotations
 import json
 from dataclasses import asdict, replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, model
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import BACKEND, BROKER, Account, Endpoint
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import PLAIN
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import model
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import (
+    BACKEND,
+    BROKER,
+    Account,
+    Endpoint,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import PLAIN
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import brokers
 
 from rabbitry.dev_shared.own_broker import AMQP, REDIS, Address, OwnBroker

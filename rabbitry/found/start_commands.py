@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE, SUDO
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import HERE, SUDO
 
 from rabbitry.controller import programs
 from rabbitry.dev_shared.own_broker import AMQP, PORTS, REDIS, Address

@@ -6,9 +6,9 @@ import json
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Chosen
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Status
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Status
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Chosen
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import deadlines
 
@@ -25,11 +25,11 @@ DEADLINE = 20.0
 # Functions of module_utils, by name because a command need not spend the time to import them. Those of
 # `evidence` take a `Question`.
 COLLECTORS = {
-    "evidence.collect": ("evidence.collect", "collect"),
-    "evidence.status": ("evidence.status", "take"),
-    "evidence.services": ("evidence.status", "without_servers"),
-    "evidence.programs": ("evidence.programs", "take"),
-    "evidence.tasks": ("evidence.tasks", "history"),
+    "evidence.collect": ("facts.evidence.collect", "collect"),
+    "evidence.status": ("facts.evidence.status", "take"),
+    "evidence.services": ("facts.evidence.status", "without_servers"),
+    "evidence.programs": ("facts.evidence.programs", "take"),
+    "evidence.tasks": ("facts.evidence.tasks", "history"),
     "watch.report": ("watch.report", "report"),
     "watch.trial": ("watch.report", "try_targets"),
 }

@@ -14,13 +14,13 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import DEPLOY, LEASE
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.current_run import DEPLOY, LEASE
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import deploy_steps
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.deploy_steps import StepResult
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import InUse
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import (
     ROLE_VARIABLE,

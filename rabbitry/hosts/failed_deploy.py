@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from itertools import dropwhile
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import label_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, StackError

@@ -5,8 +5,8 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Iterator
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.current_run import LEASE
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.current_run import LEASE
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 
 from rabbitry.ansible.host_lock import renewing
@@ -32,7 +32,7 @@ def alerts_silenced(environment: Environment, stack: Stack, command: str) -> Ite
 
     tell("watch.planned_stops", "say", begins=True)
     try:
-        with at_work.marked(environment, command), renewing(lambda: tell("current_run", "renew")):
+        with at_work.marked(environment, command), renewing(lambda: tell("records.current_run", "renew")):
             yield
     finally:
         tell("watch.planned_stops", "say", begins=False)

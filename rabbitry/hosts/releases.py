@@ -8,7 +8,6 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import APPLICATION_GROUPS
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import REFUTED
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Deployment as Recorded
@@ -19,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin imp
     sender,
     version,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import APPLICATION_GROUPS
 
 from rabbitry import events, report, terminal_text
 from rabbitry.ansible import playbooks

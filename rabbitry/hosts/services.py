@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import with_first_cause
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.tracebacks import with_first_cause
 
 from rabbitry.connections import connect
 from rabbitry.errors import StackError, listed

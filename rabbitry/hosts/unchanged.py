@@ -11,10 +11,10 @@ from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import IGNORED_DIRECTORIES
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import SAMPLE
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.run_record import HostRecord, Inputs, RunRecord
@@ -32,7 +32,7 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Stack
 
 if TYPE_CHECKING:
-    from ansible_collections.rabbitry.stack.plugins.module_utils.probe.answer import HostFacts
+    from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight.answer import HostFacts
 
 TIMEOUT = 20.0
 # The parts of the release that decide how a host is set up.
@@ -68,7 +68,9 @@ def _host_notes(connections: Sequence[Connection], records: Mapping[str, HostRec
     from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import between_hosts, unchanged
 
     def probe(connection: Connection) -> HostFacts:
-        call = Call("probe.host_facts", "collect", {"params": records[connection.host.name]["asked"]})
+        call = Call(
+            "facts.preflight.host_facts", "collect", {"params": records[connection.host.name]["asked"]}
+        )
         began = time.time()
         seen: HostFacts = connection.call(call, TIMEOUT)
         seen["ahead"] = between_hosts.clock_ahead(seen["time"], began)

@@ -7,8 +7,8 @@ from dataclasses import asdict, dataclass, field, replace
 from operator import methodcaller
 from typing import cast
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.earlier_celery import EarlierCelery
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import (

@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import maintenance
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import maintenance
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import Absence
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
@@ -115,7 +115,9 @@ class Turn:
 
         def connected(connection: Connection) -> list[str]:
             names = [worker.service for worker in workers if worker.host == connection.host.name]
-            states = connection.call(Call("evidence.status", "services", {"names": names}), marks.SECONDS)
+            states = connection.call(
+                Call("facts.evidence.status", "services", {"names": names}), marks.SECONDS
+            )
             return [name for name, state in states.items() if ports & set(state["from"])]
 
         found = connect.each(connect.to_all(self.environment, self.stack, hosts), connected).answers

@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Iterator
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.default_logins import GUEST
 
 from rabbitry import report
 from rabbitry.dev_shared import own_broker

@@ -6,9 +6,9 @@ import shlex
 import time
 from collections.abc import Collection, Iterable, Mapping
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
 from rabbitry import report

@@ -10,7 +10,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import NamedTuple
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import without_logins
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import without_logins
 
 from rabbitry import report
 from rabbitry.controller import programs

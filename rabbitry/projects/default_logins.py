@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from itertools import pairwise
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.default_logins import GUEST
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError, editing

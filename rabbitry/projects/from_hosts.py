@@ -13,8 +13,10 @@ from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects, seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry import report
 from rabbitry.ansible import logins, playbooks, ssh_login

@@ -5,8 +5,7 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import trees
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, trees
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 

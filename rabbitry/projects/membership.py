@@ -10,7 +10,7 @@ import socket
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError, listed

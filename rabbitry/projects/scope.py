@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import hints
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import hints
 
 from rabbitry import report
 from rabbitry.errors import StackError, listed

@@ -6,7 +6,7 @@ import textwrap
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.projects import SECRET_ENVIRONMENT
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.projects import SECRET_ENVIRONMENT
 
 from rabbitry.ansible.inventory_files import secrets_path
 from rabbitry.installation import for_this_installation

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import without_password
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import without_password
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import ports
 
 from rabbitry.detect.yaml_text import scalar

@@ -6,8 +6,8 @@ import json
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import REDIS_USER
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.default_logins import REDIS_USER
 
 from rabbitry.ansible import playbooks
 from rabbitry.connections import connect

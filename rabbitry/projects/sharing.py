@@ -8,8 +8,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils import masking, projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import masking
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.controller import programs

@@ -8,7 +8,6 @@ import shlex
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.default_logins import GUEST, GUEST_VHOST
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import (
     DATABASE,
     USER,
@@ -19,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.gate.servers import
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact_types import TriedAddress
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.databases import given_databases
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.default_logins import GUEST, GUEST_VHOST
 
 from rabbitry.detect.parsing.source_files import SourceFiles
 from rabbitry.dev_shared import own_broker

@@ -10,9 +10,10 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import cast
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import build
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
 
 from rabbitry.ansible import ssh_access
 from rabbitry.connections import connect

@@ -6,8 +6,8 @@ import contextlib
 from collections.abc import Mapping
 from http.client import HTTPException
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import dead_letter_policies, task_routes
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.broker_objects import BrokerObjects
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import dead_letter_policies, task_routes
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.broker_objects import BrokerObjects
 
 from rabbitry.errors import Fault
 from rabbitry.servers.clients import Clients

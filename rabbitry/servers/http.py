@@ -7,7 +7,7 @@ import json
 import ssl
 from typing import Any, NamedTuple
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import tls
+from ansible_collections.rabbitry.stack.plugins.module_utils.network import tls
 
 from rabbitry.stack.model import Endpoint
 

@@ -7,8 +7,8 @@ import time
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import TASK_MARGIN
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import TASK_MARGIN
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import workers as recorded
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import is_busy
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import Refused

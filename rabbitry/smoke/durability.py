@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.broker_objects import queue_phrase
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.broker_objects import queue_phrase
 
 from rabbitry.connections.connection import Connection
 from rabbitry.servers.check_result import Broken

@@ -6,11 +6,11 @@ import time
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import running_for
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import CRASHES, SHORT_LIFE
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import CRASHES, SHORT_LIFE
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import running_for
 
 from rabbitry import report
 from rabbitry.doctor.collect import ROLES

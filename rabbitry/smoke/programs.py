@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
 from rabbitry import report, terminal_text
 from rabbitry.report import Progress

@@ -8,8 +8,8 @@ from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened, some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import NOT_PROVEN, REFUTED
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened, some_names
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, StackError

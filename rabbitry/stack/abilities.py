@@ -1,12 +1,12 @@
-"""Refuses what a kind of stack cannot do, with the reason from the table in module_utils/abilities.py."""
+"""Refuses what a kind of stack cannot do, with the reason from module_utils/stack/abilities.py."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import abilities
-from ansible_collections.rabbitry.stack.plugins.module_utils.abilities import Ability, Kind
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import abilities
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.abilities import Ability, Kind
 
 from rabbitry.errors import NoStack, StackError, listed
 from rabbitry.installation import IS_INSTALLED

@@ -8,11 +8,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from typing import cast
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SAMPLE_MODULE
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SAMPLE_MODULE
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 
 from rabbitry import report
 from rabbitry.stack.environment import Environment

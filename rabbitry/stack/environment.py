@@ -12,7 +12,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import ClassVar
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, hints, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import hints
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry import report
 from rabbitry.errors import NoStack, StackError, UnknownEnvironment, listed

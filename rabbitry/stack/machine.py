@@ -8,8 +8,9 @@ import os
 from dataclasses import dataclass
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import ledger, projects, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import engine
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import ledger, seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 
 @dataclass(frozen=True)

@@ -9,8 +9,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Self
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import model
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import (  # noqa: F401 - for the commands
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import model
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import (  # noqa: F401 - for the commands
     ACCOUNTS,
     BACKEND,
     BROKER,
@@ -28,7 +28,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.model import (  # n
     Service,
     Worker,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import (  # noqa: F401 - the same
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import (  # noqa: F401 - the same
     TRANSPORT_OPTIONS,
     Change,
     Client,

@@ -7,9 +7,10 @@ import shlex
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
-from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project as Project
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.projects import Project as Project
 
 from rabbitry.errors import StackError
 from rabbitry.installation import LINK, OWN, Link, read_link

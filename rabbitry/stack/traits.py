@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 if TYPE_CHECKING:
-    from ansible_collections.rabbitry.stack.plugins.module_utils.abilities import Ability
+    from ansible_collections.rabbitry.stack.plugins.module_utils.stack.abilities import Ability
 
 Change = Literal["", "services", "brokers", "releases", "everything"]
 # With one of these options no command changes anything.

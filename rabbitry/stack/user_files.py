@@ -9,7 +9,7 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
 

@@ -8,7 +8,8 @@ import shlex
 from contextlib import suppress
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, projects
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import group_files
 
 # How texts speak of that file; hosts and plugins do not know it.

@@ -8,7 +8,7 @@ from functools import cached_property
 from itertools import pairwise
 from urllib.parse import quote
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import brief
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import brief
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Bucket, Counts, by_task
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import Outcomes
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import has_queues
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import has_queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 
 from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.status.health import Overview

@@ -7,30 +7,30 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.celery_queues import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence, with_broker
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.facts_section import NO_RUN, RunMark
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.flow import Flow
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import unreachable_finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.celery_queues import (
     consumed_queues,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence, with_broker
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.facts_section import NO_RUN, RunMark
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import unreachable_finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import (
     NO_STATUS,
     FlowerAnswer,
     ServiceState,
     Status,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import (
     NO_BROKER,
     NO_REDIS,
     BrokerAnswer,
     RedisAnswer,
     has_fault,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import Verdict, verdict
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.work import Work
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import Verdict, verdict
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.work import Work
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker

@@ -7,14 +7,14 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import (
     FINDINGS,
     NOTHING_WRONG,
     Verdict,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.hints import printed
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import printed
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
 from rabbitry import report
 from rabbitry.connections import connect

@@ -5,12 +5,12 @@ from __future__ import annotations
 import sys
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import rough
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import NO_SERVICE
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import NO_NODE
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.servers import RedisState
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import NO_SERVICE
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import NO_NODE
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.servers import RedisState
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import rough
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import (
     Origin,
     paths,

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypedDict
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import FlowerAnswer, ServiceState
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import FlowerAnswer, ServiceState
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import (
     BrokerAnswer,
     RedisAnswer,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import Verdict
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import Verdict
 
 
 class VerdictEntry(TypedDict):

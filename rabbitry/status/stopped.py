@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import down
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding, shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding, shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.service import down
 
 from rabbitry import report
 from rabbitry.stack.model import COMPOSE, App, Stack

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.diagnosis.facts import MORE
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import FINDINGS, NOTHING_WRONG
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import FINDINGS, NOTHING_WRONG
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure.facts import MORE
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, listed

@@ -7,26 +7,26 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.broker_figures import QueueFigures
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import brief, rough
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import work
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import work
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import (
     ENTRY,
     QUEUE,
     TASK,
     WORKER,
     subject_of,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import INTERNAL_QUEUES
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.server_sections import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.flow import Flow
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import INTERNAL_QUEUES
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import (
     NO_BROKER,
     BrokerAnswer,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import hour_in_words
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import hour_in_words
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import brief, rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import QueueFigures
 
 from rabbitry.stack.model import App
 from rabbitry.status.health import Overview

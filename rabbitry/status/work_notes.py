@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import brief
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.beat_entries import gap
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.work import Work
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.beat_entries import gap
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.work import Work
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import brief
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import Stack
 
 # One slow run says nothing about the next.
 LEAST_RUNS = 2

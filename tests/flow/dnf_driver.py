@@ -8,12 +8,12 @@ from pathlib import Path
 
 sys.path.insert(0, "/srv/collections")
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import side_effects
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.dnf import Dnf
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.managers import forget
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.transaction import Transactions
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 REPOSITORY = Path("/etc/yum.repos.d/test.repo")
 manager = Dnf(Path("/tmp/packages.log"))

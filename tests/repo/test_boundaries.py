@@ -24,8 +24,8 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "plugins/module_utils/": HOST_SIDE,
     "plugins/module_utils/in_application/": (
         f"{COLLECTION}.plugins.module_utils.in_application",
-        f"{COLLECTION}.plugins.module_utils.masking",
-        f"{COLLECTION}.plugins.module_utils.database_login",
+        f"{COLLECTION}.plugins.module_utils.messages.masking",
+        f"{COLLECTION}.plugins.module_utils.network.database_login",
         f"{COLLECTION}.plugins.module_utils.redis.keys",
         f"{COLLECTION}.plugins.module_utils.outcomes.record_format",
         *("billiard", "celery", "django", "kombu", "redis", "stack_settings", "rabbitry_redbeat"),
@@ -131,16 +131,18 @@ FOR_UNIT_TESTS = Path("tests/unit/shared")
 # Files directly in these are used by the folders beside them, or start them: each counts by itself.
 PARTS = (Path("rabbitry"), Path("plugins/module_utils"), Path("plugins/plugin_utils"))
 HOST = Path("plugins/module_utils")
+# All other folders of module_utils use these.
+FOR_ALL = (HOST, HOST / "messages", HOST / "network", HOST / "records", HOST / "stack", HOST / "host")
 # They look at what all other folders of module_utils have done.
 LOOKING_AT_ALL = (
-    HOST / "evidence",
+    HOST / "facts/evidence",
     HOST / "maintenance",
-    HOST / "probe",
-    HOST / "drift",
+    HOST / "facts/preflight",
+    HOST / "facts/drift",
     HOST / "uninstall",
     HOST / "watch",
-    HOST / "health",
-    HOST / "health/checks",
+    HOST / "checks",
+    HOST / "checks/problems",
 )
 
 
@@ -199,9 +201,9 @@ def test_files_for_all_folders_import_none_of_them() -> None:
         f"{path} imports {one}"
         for path in python_files(f"{HOST}/")
         for one in sorted(loads(path))
-        if path.parent == HOST and one.parent != HOST
+        if path.parent in FOR_ALL and one.parent not in FOR_ALL
     ]
-    assert not upward, "\n".join([f"move what they need into a file directly in {HOST}", *upward])
+    assert not upward, "\n".join(["move what they need into a folder of FOR_ALL", *upward])
 
 
 def test_what_looks_at_all_folders_is_imported_by_none_of_them() -> None:
@@ -211,7 +213,7 @@ def test_what_looks_at_all_folders_is_imported_by_none_of_them() -> None:
         for one in sorted(loads(path))
         if path.parent not in LOOKING_AT_ALL and one.parent in LOOKING_AT_ALL
     ]
-    advice = f"move the definition into the folder that uses it, or directly into {HOST}"
+    advice = "move the definition into the folder that uses it, or into a folder of FOR_ALL"
     assert not upward, "\n".join([advice, *upward])
 
 

@@ -82,9 +82,7 @@ def test_no_source_is_cut_out_of_a_file_to_be_sent() -> None:
 
 def named_calls() -> Iterator[tuple[str, str, list[str]]]:
     """(module, function, arguments) of each call that names its function by texts."""
-    yield from (
-        (*names, ["question"] * names[0].startswith("evidence.")) for names in ask.COLLECTORS.values()
-    )
+    yield from ((*names, ["question"] * names[0].startswith("facts.")) for names in ask.COLLECTORS.values())
     for node in (node for path in python_files("rabbitry/") for node in ast.walk(ast.parse(text(path)))):
         match node:
             case ast.Call(ast.Name("Call"), [ast.Constant(module), ast.Constant(function), ast.Dict(keys)]):

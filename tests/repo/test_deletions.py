@@ -24,7 +24,7 @@ EXCEPTIONS = {
         host/trees.py delete move
     """,
     "it runs only after the gate has agreed": """
-        accounts.py remove
+        host/accounts.py remove
         packages/apt.py purge
         packages/dnf.py purge
         packages/homebrew_manager.py purge
@@ -35,7 +35,7 @@ EXCEPTIONS = {
         rabbitry/projects/removal.py _delete_data
     """,
     "it goes by an entry of the ledger, or keeps there what it replaces": """
-        files.py link write
+        host/files.py link write
         placement/place.py absent
         rabbitmq/broker.py close_connection delete send
         rabbitmq/prune.py carry_out
@@ -58,7 +58,7 @@ EXCEPTIONS = {
     """,
     "it is inside of a release or an environment that Rabbitry has built": """
         compose/fill.py main
-        files.py unshare
+        host/files.py unshare
         releases/access.py _seal
         releases/installing/data_folders.py _take_over keep_databases link
         releases/restore.py _replace record_built
@@ -76,11 +76,11 @@ EXCEPTIONS = {
         placement/provisional.py forget
         releases/store.py prune read
         backup/writer.py write
-        current_run.py _write
+        records/current_run.py _write
         dev/hold.py _serve
-        evidence/queue_history.py update
+        facts/evidence/queue_history.py update
         in_application/dev_loader.py announced_broker
-        ledger.py unseal
+        records/ledger.py unseal
         packages/apt_locks.py when_free
         releases/drain.py _telling
         packages/hold_units.py release
@@ -94,7 +94,7 @@ EXCEPTIONS = {
         roles/service/files/launch main
         roles/service/files/rotate-logs rotate
         roles/service/files/supervisor-start start
-        seal.py seal
+        records/seal.py seal
         services/launchd.py finish
         services/out_of_service.py write
         services/started_with.py forget
@@ -140,7 +140,7 @@ EXCEPTIONS = {
         rabbitry/stack/unfinished.py forget
     """,
     "it is a key or a queue that Rabbitry has made, by its exact name": """
-        probe/managed_redis.py _try_commands
+        facts/preflight/managed_redis.py _try_commands
         rabbitry/backup/redbeat.py merge
         rabbitry/call/application.py _ask_worker
         rabbitry/messages/called.py forget

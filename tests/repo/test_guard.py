@@ -7,7 +7,7 @@ from os.path import normpath
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import ROLES
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import ROLES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import GROUPS
 
 from tests.support.repository import ROOT, files, load, text

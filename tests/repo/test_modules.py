@@ -9,8 +9,8 @@ from unittest.mock import patch
 import pytest
 import yaml
 from ansible.module_utils.basic import AnsibleModule
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
-from ansible_collections.rabbitry.stack.plugins.module_utils.programs import DOWNLOAD_ARGUMENT
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.programs import DOWNLOAD_ARGUMENT
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import request, supervisor
 
 from tests.support.repository import ROOT

@@ -9,9 +9,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import lsof, processes
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import host_facts
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight import host_facts
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout, lsof, processes
 
 from tests.repo.imports import loads_in_all, name_of
 from tests.support.repository import ROOT, python_files, text
@@ -35,7 +34,7 @@ MAC = layout.darwin("/opt/homebrew", "ann", "staff", "/Users/ann")
 
 def test_the_probe_is_among_them() -> None:
     assert "probe" in STARTED
-    assert Path("plugins/module_utils/layout.py") in FILES
+    assert Path("plugins/module_utils/host/layout.py") in FILES
 
 
 def test_they_use_nothing_newer() -> None:

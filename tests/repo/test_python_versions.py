@@ -10,7 +10,7 @@ import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import host_facts
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight import host_facts
 from ansible_collections.rabbitry.stack.plugins.module_utils.version import numbers
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import uv
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import library

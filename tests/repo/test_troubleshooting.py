@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import SEVERITIES
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import SEVERITIES
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 
 from rabbitry.cli import page_text

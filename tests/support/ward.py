@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 
 from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 from tests.support.docker import Result

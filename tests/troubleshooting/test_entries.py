@@ -10,7 +10,7 @@ from collections.abc import Callable
 from contextlib import nullcontext
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 
 from rabbitry.doctor.entries import entries
 from tests.support.ward import BREAK, Ward

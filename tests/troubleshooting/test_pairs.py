@@ -6,8 +6,8 @@ from itertools import combinations
 from random import Random
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import problems_caused_by
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import problems_caused_by
 
 from rabbitry.doctor.entries import entries
 from tests.support.ward import BREAK, Ward

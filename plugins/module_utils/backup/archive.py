@@ -11,9 +11,8 @@ from datetime import datetime
 from pathlib import Path
 from typing import IO
 
-from .. import files
-from ..files import flush_descriptor
-from ..host import trees
+from ..host import files, trees
+from ..host.files import flush_descriptor
 from . import age
 from .shapes import Manifest
 

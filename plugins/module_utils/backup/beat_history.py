@@ -9,8 +9,8 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from .. import programs
-from ..errors import HintedError
+from ..host import programs
+from ..messages.errors import HintedError
 from ..releases.import_check import run_as
 
 SECONDS = 120

@@ -9,7 +9,7 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import files
+from ..host import files
 from . import age
 
 NAME = "inventory.json"

@@ -16,9 +16,9 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from .. import programs, tls
-from ..errors import HintedError
-from ..host import trees
+from ..host import programs, trees
+from ..messages.errors import HintedError
+from ..network import tls
 from ..packing import pack
 from ..rabbitmq.management_api import Management
 from ..releases import user_command

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..files import flush
+from ..host.files import flush
 from ..rabbitmq import queue_totals
 from ..rabbitmq.management_api import ApiError, Management
 from ..redis.client import NotReady, Refused

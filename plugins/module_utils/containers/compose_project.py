@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..layout import TEMPORARY
+from ..host.layout import TEMPORARY
 from . import handover
 from .docker_cli import (
     LOG_LINES,

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
-from ..layout import LINUX
+from ..host.layout import LINUX
 from ..services import oom
 from ..services.description import InvalidService, Service, launch_command
 

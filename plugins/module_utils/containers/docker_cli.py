@@ -9,9 +9,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from .. import programs
-from ..errors import HintedError
-from ..layout import TEMPORARY
+from ..host import programs
+from ..host.layout import TEMPORARY
+from ..messages.errors import HintedError
 
 LOG_LINES = 20
 # Seconds for commands that do not wait for a service.

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from ..layout import TEMPORARY
+from ..host.layout import TEMPORARY
 from ..releases.drain import Drain, Process
 from ..releases.worker_check import Application, Remote, is_worker, option_value
 from ..services.description import Service

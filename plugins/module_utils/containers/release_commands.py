@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TypedDict
 
-from .. import files, programs
+from ..host import files, programs
 from ..in_application import trial
-from ..masking import masked
+from ..messages.masking import masked
 from ..packing import pack
 from ..releases import commands, import_check
 from ..releases.error import ServersNeededError, raise_refusal

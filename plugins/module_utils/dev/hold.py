@@ -18,10 +18,9 @@ from functools import partial
 from pathlib import Path
 from typing import IO
 
-from .. import programs
 from ..containers import docker_cli
-from ..errors import HintedError
-from ..host import processes
+from ..host import processes, programs
+from ..messages.errors import HintedError
 from ..services import readiness, resting, started_with, supervisor
 
 # Seconds for `docker stop`, which heeds each container's own stop timeout.

@@ -6,8 +6,7 @@ import stat
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
-from .. import files
-from ..host import trees
+from ..host import files, trees
 from .ledgers import AllLedgers
 
 # What a path must still be, by the kind of its ledger entry.

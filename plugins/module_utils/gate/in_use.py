@@ -8,8 +8,7 @@ from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import accounts
-from ..host import processes
+from ..host import accounts, processes
 from ..host.ports import unit_of
 from ..packages.base_manager import Manager
 from ..services import supervisor, supervisord, systemd

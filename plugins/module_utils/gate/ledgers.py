@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from pathlib import Path
 
-from .. import accounts, current_run, layout
-from ..ledger import ROOT, Entry, load_all, with_kept
+from ..host import accounts, layout
+from ..records import current_run
+from ..records.ledger import ROOT, Entry, load_all, with_kept
 
 
 class AllLedgers:

@@ -7,8 +7,7 @@ import re
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from .. import accounts, files, layout
-from ..host import trees
+from ..host import accounts, files, layout, trees
 from .ledgers import AllLedgers
 
 # File systems whose files other hosts may use too.

@@ -8,11 +8,10 @@ import stat
 from contextlib import suppress
 from pathlib import Path
 
-from .. import accounts, files, layout
-from ..host import trees
-from ..ledger import Entry
+from ..host import accounts, files, layout, trees
 from ..packages.base_manager import Manager
 from ..placement.permission_walk import correct, open_directory
+from ..records.ledger import Entry
 from . import aside, in_use, written
 from .hosts import Gate
 

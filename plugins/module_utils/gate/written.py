@@ -10,7 +10,7 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
-from .. import layout
+from ..host import layout
 from ..redis.settings import DATA_FILES
 from . import moved
 from .ledgers import AllLedgers

@@ -1,1 +1,1 @@
-"""Reads a host's memory, disks, names, processes and open ports."""
+"""Reads and changes the machine itself: accounts, files, programs, processes, ports and disks."""

@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from .. import programs
+from . import programs
 
 PIP_OPTIONS = {
     "index-url": "PIP_INDEX_URL",

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from .. import programs
+from . import programs
 
 FIELDS = "-FpcLfnT"
 

@@ -11,8 +11,8 @@ import subprocess
 from pathlib import Path
 from typing import TypedDict
 
-from .. import files
 from ..waiting import in_time
+from . import files
 
 # Files that container runtimes create in their containers.
 CONTAINER_MARKS = {".dockerenv": "docker", "run/.containerenv": "podman"}

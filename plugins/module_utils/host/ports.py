@@ -12,10 +12,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TypedDict
 
-from .. import files
-from ..accounts import name_of_id
-from ..layout import is_darwin
-from . import lsof, processes
+from . import files, lsof, processes
+from .accounts import name_of_id
+from .layout import is_darwin
 from .machine import environment_of
 from .processes import Process
 

@@ -11,9 +11,9 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path, PurePath
 
-from .. import programs
-from ..layout import is_darwin
 from ..waiting import wait_while
+from . import programs
+from .layout import is_darwin
 from .machine import environment_of
 
 PROC = Path("/proc")

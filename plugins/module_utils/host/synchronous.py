@@ -13,8 +13,8 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from ..files import attributes
-from ..layout import is_darwin
+from .files import attributes
+from .layout import is_darwin
 
 # Linux's request to set a file's attributes.
 SET_FLAGS = 0x40006602 | struct.calcsize("l") << 16

@@ -10,8 +10,7 @@ import shutil
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
-from .. import files, layout
-from . import processes
+from . import files, layout, processes
 
 MOUNTS = Path("/proc/self/mountinfo")
 

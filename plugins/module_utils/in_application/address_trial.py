@@ -14,7 +14,7 @@ from functools import partial
 from typing import Any
 from urllib.parse import quote, unquote, urlsplit
 
-from ..masking import masked, secrets_of
+from ..messages.masking import masked, secrets_of
 from .addresses import CACHE, DATABASE, REDIS, Address, addresses_of
 from .fact_types import TriedAddress
 from .setting_values import own_names
@@ -73,7 +73,7 @@ def server_remedy(address: Address, *, is_silent: bool = False) -> str:
 
     The server is asked once more, unless it `is_silent`.
     """
-    from .. import database_login
+    from ..network import database_login
 
     if address.kind != DATABASE:
         return ""

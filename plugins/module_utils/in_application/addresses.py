@@ -216,7 +216,7 @@ def _connect_redis(url: str, **options: Any) -> None:
 
 
 def _connect_database(url: str) -> None:
-    from ..database_login import connection_fault
+    from ..network.database_login import connection_fault
 
     if fault := connection_fault(url):
         why = "timed out" if fault["why"] == "silent" else fault["why"]

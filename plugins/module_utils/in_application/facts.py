@@ -19,7 +19,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, TypeVar, cast
 
-from ..masking import WHOLE_URL, without_password
+from ..messages.masking import WHOLE_URL, without_password
 from .fact_types import CelerySettings, OverdueTask, PrintedFacts, Project
 from .late_handlers import imported_app
 from .old_broker import left_behind

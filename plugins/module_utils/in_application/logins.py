@@ -9,7 +9,7 @@ import json
 import os
 import sys
 
-from ..masking import masked, secrets_of
+from ..messages.masking import masked, secrets_of
 from .addresses import REDIS, Address, addresses_of
 from .stack_servers import SECONDS, stack_urls
 

@@ -20,7 +20,7 @@ def as_json(value: Any, name: str = "") -> Any:
     and of a URL only the scheme is left.
     """
     # `dev` imports this folder without its parent, for the queues alone.
-    from ..masking import is_secret
+    from ..messages.masking import is_secret
 
     if value is None or isinstance(value, bool):
         return value

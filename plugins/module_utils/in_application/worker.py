@@ -21,7 +21,7 @@ from importlib import import_module
 from pathlib import Path
 from typing import Any, TypedDict
 
-from ..masking import mask_exception_text
+from ..messages.masking import mask_exception_text
 from ..outcomes.record_format import HEARTBEAT, REFUSED, RELEASES, WORKERS
 from ..redis.keys import CALL, CALL_KEPT, CALL_MARK, OUTCOMES
 

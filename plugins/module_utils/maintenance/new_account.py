@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from pathlib import Path
 
-from ..ledger import Ledger
-from ..ledger_entry import TreeOptions
+from ..records.ledger import Ledger
+from ..records.ledger_entry import TreeOptions
 from ..services import order, supervisor
 
 

@@ -7,16 +7,17 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
-from .. import model, programs
-from ..errors import HintedError
-from ..evidence.question import Question
-from ..model import BACKEND, BROKER
+from ..facts.evidence.question import Question
+from ..host import programs
+from ..messages.errors import HintedError
 from ..rabbitmq import drained
 from ..rabbitmq.broker import Broker, BrokerError
 from ..rabbitmq.cluster import MAJORITY, Members
 from ..redis import failover
 from ..redis.client import NotReady, Refused
 from ..redis.replication import CannotReplicate, Group
+from ..stack import model
+from ..stack.model import BACKEND, BROKER
 from ..waiting import wait_while
 from . import majority, services
 

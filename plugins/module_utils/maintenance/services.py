@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from pathlib import Path
 
-from .. import current_run, ledger
-from ..errors import HintedError
+from ..messages.errors import HintedError
+from ..records import current_run, ledger
 from ..services import order, out_of_service, request, supervisor
 from ..services.description import Service
 from ..services.out_of_service import Absence, Marks

@@ -6,8 +6,8 @@ import math
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
-from ..durations import age, brief
-from ..phrases import some_names
+from ..messages.durations import age, brief
+from ..messages.phrases import some_names
 from .overdue import overdue_after
 from .record import Total
 from .workers import Runs, Worker, runs_of

@@ -11,11 +11,11 @@ from contextlib import suppress
 from itertools import groupby
 from typing import TypedDict
 
-from ..model import App, Stack
-from ..model_settings import Client
 from ..redis import queues
 from ..redis.client import Refused, Session
 from ..redis.queues import Taken
+from ..stack.model import App, Stack
+from ..stack.model_settings import Client
 from . import revoked, unfinished, workers
 from .record_format import DAY
 from .workers import Worker

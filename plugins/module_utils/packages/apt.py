@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from ..current_run import WAITING
 from ..host import downloads
+from ..records.current_run import WAITING
 from . import apt_locks, errors, pins, series_pins
 from .base_manager import NO_LOG
 from .dpkg import Dpkg

@@ -8,9 +8,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import IO, Any
 
-from .. import programs
-from ..host import downloads
-from ..layout import HERE, Layout
+from ..host import downloads, programs
+from ..host.layout import HERE, Layout
 
 ENVIRONMENT = {
     "HOMEBREW_NO_AUTO_UPDATE": "1",

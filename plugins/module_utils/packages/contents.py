@@ -15,14 +15,14 @@ from functools import cache, cached_property
 from pathlib import Path
 from typing import NamedTuple
 
-from .. import accounts, files, layout
-from ..changes import Changes
-from ..ledger import Ledger, load_all
-from ..ledger_entry import Missing
+from ..host import accounts, files, layout
 from ..placement.arguments import File
 from ..placement.permission_walk import Deviation, correct_path
 from ..placement.permissions import record_deviations
 from ..placement.place import Placement
+from ..records.changes import Changes
+from ..records.ledger import Ledger, load_all
+from ..records.ledger_entry import Missing
 from . import managers, side_effects
 from .base_manager import Manager
 

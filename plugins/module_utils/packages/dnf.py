@@ -7,8 +7,7 @@ import re
 from collections.abc import Sequence
 from pathlib import Path
 
-from .. import programs
-from ..host import downloads
+from ..host import downloads, programs
 from . import errors, pins
 from .errors import PackageError, failure, quoted
 from .rpm import Rpm

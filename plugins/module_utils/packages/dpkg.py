@@ -7,7 +7,7 @@ import re
 from collections.abc import Collection
 from pathlib import Path
 
-from .. import files
+from ..host import files
 from .base_manager import NO_LOG, Manager
 
 DATABASE = Path("/var/lib/dpkg")

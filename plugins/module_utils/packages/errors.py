@@ -8,9 +8,9 @@ import subprocess
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
-from .. import programs
-from ..errors import HintedError
-from ..masking import without_logins
+from ..host import programs
+from ..messages.errors import HintedError
+from ..messages.masking import without_logins
 
 Hints = Iterable[tuple[re.Pattern[str], str]]
 

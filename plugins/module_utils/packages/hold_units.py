@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from .. import programs
+from ..host import programs
 
 RUNTIME = Path("/run/systemd/system")
 NAME = "rabbitry-hold.conf"

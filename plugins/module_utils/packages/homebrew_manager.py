@@ -7,7 +7,7 @@ import subprocess
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 
-from ..layout import HERE, Layout
+from ..host.layout import HERE, Layout
 from . import brew, pins
 from .base_manager import NO_LOG, Manager
 from .errors import PackageError, failure, packages_to_blame, quoted

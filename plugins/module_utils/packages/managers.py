@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from .. import layout, programs
-from ..host import trees
+from ..host import layout, programs, trees
 from . import dpkg
 from .apt import Apt
 from .base_manager import NO_LOG, Manager

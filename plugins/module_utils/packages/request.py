@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..layout import Owner
-from ..ledger import Ledger, load_all
+from ..host.layout import Owner
 from ..placement.arguments import File
 from ..placement.place import Placement
+from ..records.ledger import Ledger, load_all
 from . import managers, pins
 from .base_manager import Manager
 from .errors import PackageError

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
-from .. import programs
+from ..host import programs
 from .base_manager import Manager
 from .errors import tail
 

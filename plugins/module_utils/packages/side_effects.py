@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .. import files, layout
-from ..ledger import ROOT, Ledger, load_all
-from ..ledger_entry import Original
+from ..host import files, layout
+from ..records.ledger import ROOT, Ledger, load_all
+from ..records.ledger_entry import Original
 from . import dpkg, pins
 from .base_manager import Manager
 from .managers import for_host

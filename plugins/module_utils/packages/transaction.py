@@ -12,9 +12,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .. import files, layout
-from ..errors import Unexpected
-from ..ledger import ROOT, Ledger
+from ..host import files, layout
+from ..messages.errors import Unexpected
+from ..records.ledger import ROOT, Ledger
 from . import hold_units, pins, side_effects
 from .errors import PackageError, quoted, tail
 

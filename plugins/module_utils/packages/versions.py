@@ -7,8 +7,8 @@ import re
 import subprocess
 from pathlib import Path
 
-from .. import programs
-from ..layout import HERE, is_darwin
+from ..host import programs
+from ..host.layout import HERE, is_darwin
 from . import series_pins
 from .brew import Cellar
 from .dpkg import Dpkg

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from ..errors import HintedError, Unexpected
+from ..messages.errors import HintedError, Unexpected
 from . import pack, serve
 
 # Without the caller's variables, directory and packages. Bytecode would belong to root, in the user's files.

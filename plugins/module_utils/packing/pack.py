@@ -25,7 +25,7 @@ RELATIVE_IMPORT = re.compile(r"^ *(from \.[\w.]* import (?:\([^)]*\)|.*))", re.M
 
 def below_root(name: str) -> str:
     """The dotted module `name` without the package path of module_utils before it, such as
-    `evidence.status`.
+    `facts.evidence.status`.
     """
     return name.removeprefix(f"{ROOT}.")
 

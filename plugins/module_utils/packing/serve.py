@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any
 
-from ..errors import HintedError, Unexpected
+from ..messages.errors import HintedError, Unexpected
 
 # Begins the line with the answer; a login or the function may print other lines.
 MARK = "rabbitry-answer "

@@ -6,8 +6,8 @@ import re
 from pathlib import Path
 from typing import TypedDict
 
-from .. import files
-from ..ledger_entry import TreeOptions
+from ..host import files
+from ..records.ledger_entry import TreeOptions
 
 
 class Group(TypedDict):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
-from .. import files
-from ..ledger import Entry
+from ..host import files
+from ..records.ledger import Entry
 
 LIST = re.compile(r"\s*\[([\w\s,']*)\]\s*\.\s*")
 

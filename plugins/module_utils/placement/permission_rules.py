@@ -11,9 +11,9 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from .. import accounts
-from ..files import Refused
-from ..ledger_entry import Entry, StandardOptions, TreeOptions
+from ..host import accounts
+from ..host.files import Refused
+from ..records.ledger_entry import Entry, StandardOptions, TreeOptions
 from .arguments import absolute_path, mode_of
 
 MODES = ("directory_mode", "file_mode", "directory_least", "file_least")

@@ -13,11 +13,11 @@ from dataclasses import dataclass, field
 from functools import cache, cached_property
 from pathlib import Path
 
-from ..accounts import name_of_id
-from ..files import behind_link, is_administrators, mode_of, unshare
+from ..host.accounts import name_of_id
+from ..host.files import behind_link, is_administrators, mode_of, unshare
+from ..host.layout import is_darwin
 from ..host.trees import mounts
-from ..layout import is_darwin
-from ..ledger_entry import WrongPermissions
+from ..records.ledger_entry import WrongPermissions
 from .permission_rules import Owners, Standard, Tree
 
 DIRECTORY = os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from functools import cached_property
 
-from .. import layout
-from ..changes import Changes
-from ..files import Refused
-from ..ledger import Entry, Ledger, load_all
-from ..ledger_entry import StandardOptions, TreeOptions
-from ..phrases import some_names
+from ..host import layout
+from ..host.files import Refused
+from ..messages.phrases import some_names
+from ..records.changes import Changes
+from ..records.ledger import Entry, Ledger, load_all
+from ..records.ledger_entry import StandardOptions, TreeOptions
 from .permission_rules import Owners, Tree, paths_with_own_entry
 from .permission_walk import Deviation, Sign, Walk
 

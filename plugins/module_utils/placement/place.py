@@ -9,10 +9,10 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from .. import accounts, files, layout
-from ..changes import Changes
-from ..ledger import Ledger
-from ..ledger_entry import Facts, Original
+from ..host import accounts, files, layout
+from ..records.changes import Changes
+from ..records.ledger import Ledger
+from ..records.ledger_entry import Facts, Original
 from . import erlang_list, selinux
 from .arguments import Arguments, Directory, File, Group, Link, OwnedPath, User, absolute_path, mode_of
 from .permission_walk import describe

@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
-from .. import files
-from ..accounts import name_of_id
-from ..errors import HintedError
-from ..ledger import Ledger
+from ..host import files
+from ..host.accounts import name_of_id
+from ..messages.errors import HintedError
+from ..records.ledger import Ledger
 from .arguments import File
 from .place import Placement
 

@@ -12,10 +12,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
 
-from .. import programs
-from ..changes import Changes
-from ..files import Refused
-from ..ledger import Entry, Ledger
+from ..host import programs
+from ..host.files import Refused
+from ..records.changes import Changes
+from ..records.ledger import Entry, Ledger
 from .uninstall_report import UninstallReport
 
 KIND = "selinux"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TypedDict
 
-from ..ledger_entry import Entry
+from ..records.ledger_entry import Entry
 
 BEFORE = "was there before Rabbitry"
 

@@ -7,7 +7,7 @@ import struct
 from collections.abc import Mapping
 from typing import Any
 
-from .. import tls
+from ..network import tls
 
 TIMEOUT = 5.0
 Method = tuple[int, int]

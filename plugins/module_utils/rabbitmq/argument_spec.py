@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from ..arguments.spec import Spec, extended
-from ..ledger import ROOT
+from ..records.ledger import ROOT
 
 TEXT: dict[str, Any] = {"type": "str", "required": True}
 PERMISSION = dict.fromkeys(("vhost", "configure", "write", "read"), TEXT)

@@ -9,8 +9,8 @@ from pathlib import PurePath
 from typing import Any
 from urllib.parse import quote
 
-from ..errors import HintedError
-from ..layout import SUDO
+from ..host.layout import SUDO
+from ..messages.errors import HintedError
 from .definitions import Change, conflict, conflicts, selection
 from .management_api import ApiError, Management, ManagementError, Unreachable, Untrusted
 from .objects import LIMITS, Fields, Identity

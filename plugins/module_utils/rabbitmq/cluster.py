@@ -8,7 +8,7 @@ from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
 
-from ..layout import SUDO
+from ..host.layout import SUDO
 from ..version import numbers
 from ..waiting import wait_while
 from . import drained, management_api

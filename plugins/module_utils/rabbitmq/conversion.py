@@ -13,8 +13,8 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from urllib.parse import quote, urlsplit
 
-from .. import tls
-from ..ledger import Entry
+from ..network import tls
+from ..records.ledger import Entry
 from . import amqp
 from .broker import NODES, Broker, BrokerError, administrator_password
 from .definitions import Change, compare, dead_letters, with_type_of

@@ -6,9 +6,9 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..ledger import ROOT, Entry, LedgerError, load_all
-from ..ledger_entry import Difference
-from ..phrases import UNREADABLE, some
+from ..messages.phrases import UNREADABLE, some
+from ..records.ledger import ROOT, Entry, LedgerError, load_all
+from ..records.ledger_entry import Difference
 from . import definitions, grants, plugins
 from .management_api import ApiError, Management
 

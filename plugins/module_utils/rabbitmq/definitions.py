@@ -10,8 +10,8 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
 
-from .. import masking
-from ..layout import SUDO
+from ..host.layout import SUDO
+from ..messages import masking
 from ..version import numbers
 from . import countdown_keys
 from .objects import (

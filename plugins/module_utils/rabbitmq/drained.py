@@ -10,8 +10,9 @@ import os
 from collections.abc import Callable
 from contextlib import suppress
 
-from .. import current_run, programs
-from ..layout import HERE
+from ..host import programs
+from ..host.layout import HERE
+from ..records import current_run
 from ..waiting import wait_while
 from .broker import BrokerError
 

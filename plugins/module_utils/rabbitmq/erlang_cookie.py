@@ -8,7 +8,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from ..layout import HERE
+from ..host.layout import HERE
 
 NAME = ".erlang.cookie"
 # The name of a single broker, which no other node has to reach; it stays when the host is renamed.

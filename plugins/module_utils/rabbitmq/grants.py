@@ -8,8 +8,8 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import unquote, urlsplit
 
-from ..layout import HERE
-from ..ledger import Entry
+from ..host.layout import HERE
+from ..records.ledger import Entry
 from .definitions import Change, Names, without_hashes
 from .objects import Fields, Identity, has_own_salt, objects
 

@@ -10,7 +10,7 @@ import time
 from typing import Any
 from urllib.parse import quote, urlsplit
 
-from .. import tls
+from ..network import tls
 from .exported import EXCHANGES, lacks_exchanges, whole
 
 PAUSE = 0.1

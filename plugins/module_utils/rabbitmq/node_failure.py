@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import closing
 from http import HTTPStatus
 
-from ..phrases import some_names
+from ..messages.phrases import some_names
 from ..waiting import wait_while
 from .management_api import ApiError, Management, ManagementError
 

@@ -13,10 +13,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from .. import files
-from ..layout import SUDO
-from ..ledger import Entry
+from ..host import files
+from ..host.layout import SUDO
 from ..placement import erlang_list
+from ..records.ledger import Entry
 from .broker import Broker, BrokerError
 
 PREFIX = "rabbitmq_"

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import Any
 from urllib.parse import quote
 
-from ..ledger import Entry
+from ..records.ledger import Entry
 from .broker import Broker, binding_paths
 from .definitions import Change
 from .objects import OPERATOR, Fields, Identity, identity

@@ -8,8 +8,8 @@ import time
 from collections.abc import Collection, Iterable
 from urllib.parse import quote
 
-from ..layout import SUDO
-from ..ledger import Entry
+from ..host.layout import SUDO
+from ..records.ledger import Entry
 from .broker import Broker, BrokerError, binding_paths
 from .definitions import Change, conflicts
 from .objects import TICK_QUEUE, Fields, Identity, document, identity

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable
 
-from ..layout import SUDO
+from ..host.layout import SUDO
 from ..waiting import wait_while
 from .broker import Broker, BrokerError
 from .management_api import ManagementError

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
-from .. import programs
-from ..layout import SUDO
+from ..host import programs
+from ..host.layout import SUDO
 from . import epmd
 from .broker import Broker, BrokerError, Run
 from .exported import whole

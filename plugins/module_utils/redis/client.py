@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Self
 
-from .. import tls
-from ..default_logins import REDIS_USER
+from ..network import tls
+from ..stack.default_logins import REDIS_USER
 from .keys import of_project
 
 PAUSE = 0.05

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from .. import files
-from ..errors import HintedError
+from ..host import files
+from ..messages.errors import HintedError
 from ..waiting import wait_while
 from . import settings
 from .client import NotReady, Refused, Session, context_of

@@ -9,8 +9,8 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from ..broker_figures import BrokerFigures, ConsumerFigures, QueueFigures
-from ..model_settings import Client
+from ..stack.broker_figures import BrokerFigures, ConsumerFigures, QueueFigures
+from ..stack.model_settings import Client
 from .client import Refused, Session
 
 # Where ticks of beat wait, which every worker takes.

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import TypeVar
 
-from .. import tls
-from ..errors import HintedError
 from ..host.trees import move_command
+from ..messages.errors import HintedError
+from ..network import tls
 from .client import NotReady, Refused, Session
 
 Answer = TypeVar("Answer")

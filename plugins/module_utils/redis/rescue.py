@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files
+from ..host import files
 from ..waiting import wait_while
 from .client import NotReady, Refused, Session
 from .persistence import SECONDS, Server

@@ -6,7 +6,7 @@ import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 
-from .. import tls
+from ..network import tls
 from ..waiting import wait_while
 from .client import Session, wait
 from .replication import CannotReplicate

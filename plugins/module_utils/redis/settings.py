@@ -11,10 +11,10 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any, Self
 
-from .. import tls
-from ..default_logins import REDIS_RULES, REDIS_USER, redis_user_of
-from ..errors import HintedError
-from ..passwords import derived
+from ..messages.errors import HintedError
+from ..network import tls
+from ..records.passwords import derived
+from ..stack.default_logins import REDIS_RULES, REDIS_USER, redis_user_of
 from . import client
 from .client import NotReady, Refused, Session, context_of, wait
 

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from ..files import is_shared, unshare
+from ..host.files import is_shared, unshare
 from .manifest import mode_of
 from .shapes import Account
 from .side_by_side import NOTE

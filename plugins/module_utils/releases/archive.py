@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path, PurePosixPath
 from typing import NamedTuple
 
-from ..errors import HintedError
+from ..messages.errors import HintedError
 from .manifest import LAG, mode_of
 
 IGNORED_DIRECTORIES = {

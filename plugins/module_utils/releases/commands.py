@@ -15,8 +15,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..ledger import Ledger
-from ..masking import masked
+from ..messages.masking import masked
+from ..records.ledger import Ledger
 from ..services.environment_file import secrets_in
 from .error import DeploymentError
 from .failure import SHOWN, explain

@@ -12,7 +12,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ..phrases import some
+from ..messages.phrases import some
 from ..services.description import Service
 from ..waiting import wait_while
 from .worker_check import Remote, Task

@@ -7,7 +7,7 @@ import json
 import re
 from collections.abc import Sequence
 
-from ..errors import HintedError
+from ..messages.errors import HintedError
 
 # A builder may put anything before a line of a build's output.
 REFUSAL = re.compile(r"rabbitry-refusal:([A-Za-z0-9+/=]+)")

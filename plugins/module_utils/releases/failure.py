@@ -9,9 +9,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from .. import files
+from ..host import files
+from ..messages.tracebacks import MESSAGE_LINES, fatal_exceptions, with_first_cause
 from ..packages import libraries
-from ..tracebacks import MESSAGE_LINES, fatal_exceptions, with_first_cause
 
 ERROR = re.compile(
     r"(?:[A-Za-z_]\w*\.)*[A-Z]\w*(?:Error|Exception|Configured)(?::|$)|(?:fatal )?error: ", re.I

@@ -9,10 +9,10 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from .. import ledger, seal
-from ..current_run import WAITING
 from ..host import processes
-from ..layout import TEMPORARY
+from ..host.layout import TEMPORARY
+from ..records import ledger, seal
+from ..records.current_run import WAITING
 from ..services import started_with, supervisor
 from ..services.control import Control, State, alive
 from ..services.converge import Converge

@@ -13,8 +13,9 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TypedDict, cast
 
-from .. import current_run, files
-from ..ledger import Entry, Ledger
+from ..host import files
+from ..records import current_run
+from ..records.ledger import Entry, Ledger
 from . import repair, sharing, transfer
 from .error import DeploymentError
 from .origin import SHORT, Origin, git_state, origin_of, store, stored

@@ -14,10 +14,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .. import programs
+from ..host import programs
 from ..in_application import trial
 from ..in_application.fact_types import TriedAddress
-from ..masking import masked
+from ..messages.masking import masked
 from ..packing import pack
 from ..services import deadlines
 from ..services.environment_file import secrets_in

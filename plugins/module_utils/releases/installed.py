@@ -9,8 +9,8 @@ from pathlib import Path
 from typing import Any, TypedDict, cast
 from urllib.parse import unquote, urlsplit
 
-from .. import tls
-from ..layout import HERE
+from ..host.layout import HERE
+from ..network import tls
 from ..redis.client import NotReady, Refused, Session
 from ..services.environment_file import variables_in
 from .shapes import Note

@@ -13,8 +13,8 @@ from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
-from .. import files
-from ..phrases import some
+from ..host import files
+from ..messages.phrases import some
 from .side_by_side import NOTE
 
 NAME = "files.json"

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TypedDict
 
-from .. import files
-from ..layout import HERE
-from ..ledger import Ledger
-from ..phrases import some_names
+from ..host import files
+from ..host.layout import HERE
+from ..messages.phrases import some_names
+from ..records.ledger import Ledger
 from .side_by_side import ORIGINS
 
 # Digits of a commit and of a release's digest in messages and tables.

@@ -10,12 +10,12 @@ import stat
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from .. import accounts, files
-from ..layout import HERE
-from ..ledger import Ledger
-from ..ledger_entry import TreeOptions
+from ..host import accounts, files
+from ..host.layout import HERE
 from ..placement.permission_rules import Owners, Standard, Tree
 from ..placement.permission_walk import Walk
+from ..records.ledger import Ledger
+from ..records.ledger_entry import TreeOptions
 from . import manifest, privacy, repair
 from .manifest import Item, Manifest
 from .shapes import Account

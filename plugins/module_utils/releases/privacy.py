@@ -11,7 +11,7 @@ import stat
 from collections.abc import Sequence
 from pathlib import Path, PurePosixPath
 
-from .. import files
+from ..host import files
 from .side_by_side import NOTE, VersionedDirectory
 
 WHOLE = "."

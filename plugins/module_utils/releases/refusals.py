@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ..errors import Fault
 from ..in_application.fact_types import RefusedSetting, TriedAddress
-from ..phrases import counted
+from ..messages.errors import Fault
+from ..messages.phrases import counted
 from .error import DeploymentError
 from .failure import Failure, diagnose
 

@@ -8,9 +8,9 @@ import tempfile
 import time
 from pathlib import Path
 
-from .. import files
-from ..layout import HERE
-from ..ledger import Ledger, load_all
+from ..host import files
+from ..host.layout import HERE
+from ..records.ledger import Ledger, load_all
 from ..services import started_with
 from . import manifest
 from .manifest import Difference, Manifest

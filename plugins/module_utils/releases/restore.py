@@ -9,9 +9,8 @@ import time
 from collections.abc import Iterable
 from pathlib import Path
 
-from .. import files
-from ..host import trees
-from ..ledger import Ledger
+from ..host import files, trees
+from ..records.ledger import Ledger
 from . import archive, manifest, repair, transfer
 from .manifest import ARCHIVE, Difference, Item, Manifest
 from .sharing import BaseRelease

@@ -15,8 +15,8 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from .. import files
-from ..durations import CRASHES, SHORT_LIFE
+from ..host import files
+from ..messages.durations import CRASHES, SHORT_LIFE
 from ..services import readiness, started_with, supervisor
 from ..services.control import State, alive
 from ..services.deadlines import for_release

@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .. import seal
-from ..errors import Fault
 from ..host.new_python import mismatch
-from ..ledger import ROOT, Ledger, unseal
+from ..messages.errors import Fault
+from ..records import seal
+from ..records.ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
 from ..services.readiness import ServiceFault

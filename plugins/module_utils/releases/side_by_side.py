@@ -9,10 +9,9 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from .. import files
-from ..host import trees
-from ..layout import HERE
-from ..ledger import Ledger
+from ..host import files, trees
+from ..host.layout import HERE
+from ..records.ledger import Ledger
 from .shapes import Note
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ import zlib
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files
+from ..host import files
 from . import manifest
 from .error import DeploymentError
 from .side_by_side import REPAIR

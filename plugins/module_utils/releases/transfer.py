@@ -11,7 +11,7 @@ import socket
 from collections.abc import Iterable
 from pathlib import Path
 
-from .. import files
+from ..host import files
 from . import archive, manifest, repair
 from .archive import BundleError, Entry
 from .error import DeploymentError

@@ -9,20 +9,20 @@ from contextlib import contextmanager
 from dataclasses import replace
 from typing import TypedDict
 
-from ..durations import brief
-from ..errors import Fault
+from ..host.layout import TEMPORARY
 from ..in_application.worker import SmokeEnd
-from ..layout import TEMPORARY
-from ..masking import masked
-from ..model_settings import SmokeTask
+from ..messages.durations import brief
+from ..messages.errors import Fault
+from ..messages.masking import masked
+from ..messages.phrases import some_names
 from ..outcomes import proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
 from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
 from ..outcomes.verdict import OVERDUE, WRITTEN, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import FOREIGN, Runs, Worker
-from ..phrases import some_names
 from ..services.description import Service
 from ..services.readiness import ServiceFault
+from ..stack.model_settings import SmokeTask
 from .history import Release
 from .worker_check import Remote, Unanswered
 

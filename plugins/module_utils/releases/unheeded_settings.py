@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from ..phrases import some
+from ..messages.phrases import some
 
 # How to make the application's own result backend count.
 RESULTS = (

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import ledger
+from ..records import ledger
 from .shell_environment import ENVIRONMENT, VARIABLES
 
 # Arguments: the environment file, the directory of the environment's programs, the command.

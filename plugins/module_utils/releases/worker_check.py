@@ -12,15 +12,15 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any, TypedDict
 
-from .. import programs
+from ..host import programs
 from ..in_application import worker
-from ..model_settings import SmokeTask
+from ..messages.phrases import some_names
 from ..outcomes import record, unfinished
 from ..outcomes.overdue import overdue_after
 from ..packing import pack
-from ..phrases import some_names
 from ..services.deadlines import for_release
 from ..services.description import Service
+from ..stack.model_settings import SmokeTask
 from .import_check import ENVIRONMENT, SHELL, account
 
 # Seconds that starting Python and importing the application may take, in addition to the check.

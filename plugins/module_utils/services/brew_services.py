@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ..host import processes
-from ..layout import HERE
+from ..host.layout import HERE
 from ..packages import brew
 from . import launchctl
 from .control import SupervisorError

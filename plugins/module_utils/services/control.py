@@ -9,11 +9,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import programs
-from ..durations import running_for
-from ..errors import HintedError
-from ..host import processes
-from ..layout import SUDO, TEMPORARY
+from ..host import processes, programs
+from ..host.layout import SUDO, TEMPORARY
+from ..messages.durations import running_for
+from ..messages.errors import HintedError
 from . import log_lines
 from .description import LAUNCH, LOGS, Service
 from .public_state import PublicState

@@ -7,19 +7,19 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from .. import files, ledger
-from ..host import processes
-from ..layout import HERE, TEMPORARY
-from ..ledger import Ledger
+from ..host import files, processes
+from ..host.layout import HERE, TEMPORARY
+from ..messages.phrases import some_names
 from ..packages import managers
 from ..packages.contents import Contents
 from ..packages.request import Request
-from ..phrases import some_names
 from ..placement import selinux
 from ..placement.arguments import Arguments
 from ..placement.permissions import Trees
 from ..placement.place import Placement
 from ..rabbitmq import epmd
+from ..records import ledger
+from ..records.ledger import Ledger
 from . import data_dir, lost_data, order, readiness, restarts, resting, started_with, supervisor
 from .control import Control, State
 from .data_dir import DataOptions

@@ -9,10 +9,10 @@ from fnmatch import fnmatch
 from pathlib import Path
 from typing import TypedDict
 
-from ..errors import HintedError
+from ..host.layout import SUDO
 from ..host.trees import move_command
-from ..layout import SUDO
-from ..ledger import Ledger
+from ..messages.errors import HintedError
+from ..records.ledger import Ledger
 from . import supervisord
 
 # RabbitMQ unpacks its plugins into the data directory; these are not data.

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from typing import Any
 
-from ..errors import HintedError
-from ..layout import HERE
+from ..host.layout import HERE
+from ..messages.errors import HintedError
 
 CONTROL = re.compile(r"[\x00-\x1f\x7f]")
 

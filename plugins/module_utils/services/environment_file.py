@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Mapping
 from pathlib import Path
 
-from ..masking import secrets_of
+from ..messages.masking import secrets_of
 
 NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 

@@ -10,16 +10,17 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files, layout, ledger
-from ..diagnosis import access, drop_ins, needs
-from ..diagnosis.comparison import drift
-from ..diagnosis.differences import of_service
-from ..diagnosis.facts import Access, Facts, no_access
-from ..diagnosis.own_error import own_error
-from ..diagnosis.trial import CONNECT, KEEP, RESOLVE, Need
-from ..ledger import Entry, Ledger
-from ..ledger_entry import difference
-from ..obstacles import ENTER, READ, RUN, WRITE, of_package
+from ..facts.failure import access, drop_ins, needs
+from ..facts.failure.comparison import drift
+from ..facts.failure.differences import of_service
+from ..facts.failure.facts import Access, Facts, no_access
+from ..facts.failure.own_error import own_error
+from ..facts.failure.trial import CONNECT, KEEP, RESOLVE, Need
+from ..host import files, layout
+from ..host.obstacles import ENTER, READ, RUN, WRITE, of_package
+from ..records import ledger
+from ..records.ledger import Entry, Ledger
+from ..records.ledger_entry import difference
 from .control import Control
 from .description import LAUNCH, Service
 from .started_with import STARTED

@@ -10,8 +10,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from .. import files, ledger
-from ..layout import HERE, stable_path
+from ..host import files
+from ..host.layout import HERE, stable_path
+from ..records import ledger
 from ..waiting import wait_while
 from . import brew_services, launchctl
 from .brew_services import Job

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from .. import programs
-from ..diagnosis.log_times import time_of
+from ..facts.failure.log_times import time_of
+from ..host import programs
 
 # The newest lines that are returned of each service.
 MOST = 10_000

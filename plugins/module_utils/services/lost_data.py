@@ -11,11 +11,11 @@ import time
 from contextlib import suppress
 from pathlib import Path
 
-from .. import files, seal
-from ..errors import HintedError
-from ..host import processes, trees
-from ..ledger import Entry, Ledger
-from ..ledger_entry import Missing
+from ..host import files, processes, trees
+from ..messages.errors import HintedError
+from ..records import seal
+from ..records.ledger import Entry, Ledger
+from ..records.ledger_entry import Missing
 from ..redis import persistence, rescue
 from ..redis.client import NotReady, Refused
 from .control import Control

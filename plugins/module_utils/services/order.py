@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from graphlib import CycleError, TopologicalSorter
 
-from ..errors import HintedError
+from ..messages.errors import HintedError
 from .description import Service
 
 RABBITMQ, REDIS, SENTINEL, EPMD = "rabbitmq-server", "redis-server", "redis-sentinel", "rabbitry-epmd"

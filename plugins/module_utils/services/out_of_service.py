@@ -11,8 +11,9 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
-from .. import files, ledger
-from ..errors import HintedError
+from ..host import files
+from ..messages.errors import HintedError
+from ..records import ledger
 
 SCHEMA = 1
 # Beside the directory of the ledgers, so that commands can read it without root.

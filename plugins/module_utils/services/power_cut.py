@@ -9,8 +9,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from .. import files
-from ..host import synchronous, trees
+from ..host import files, synchronous, trees
 from . import lost_data
 from .converge import Converge
 from .data_dir import DataOptions

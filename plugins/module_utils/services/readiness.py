@@ -15,11 +15,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from .. import tls
-from ..diagnosis import denied_write
-from ..diagnosis.own_error import last_start
-from ..errors import Fault
-from ..masking import masked
+from ..facts.failure import denied_write
+from ..facts.failure.own_error import last_start
+from ..messages.errors import Fault
+from ..messages.masking import masked
+from ..network import tls
 from ..waiting import wait_while
 from . import deadlines, site
 from .control import Control, State, SupervisorError, size_of

@@ -7,16 +7,17 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from .. import accounts, seal
 from ..arguments.packages import ARGUMENTS as PACKAGES
 from ..arguments.place import ARGUMENTS as PLACE
 from ..arguments.services import ARGUMENTS as DOCUMENTED
 from ..arguments.spec import defaults, extended
-from ..changes import removal
-from ..errors import HintedError
-from ..ledger import load_all
-from ..obstacles import explained
+from ..host import accounts
+from ..host.obstacles import explained
+from ..messages.errors import HintedError
 from ..packages.errors import PackageError
+from ..records import seal
+from ..records.changes import removal
+from ..records.ledger import load_all
 from . import lost_data, order, power_cut, restarts, sandbox, supervisor
 from .control import Control
 from .converge import Converge

@@ -11,9 +11,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import TypedDict
 
-from ..ledger import Ledger
-from ..phrases import some_names
+from ..messages.phrases import some_names
 from ..rabbitmq import node_failure
+from ..records.ledger import Ledger
 from . import order, readiness, started_with
 from .control import Control
 from .description import Service

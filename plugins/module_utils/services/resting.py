@@ -13,7 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TypedDict
 
-from ..layout import HERE
+from ..host.layout import HERE
 from . import out_of_service
 from .public_state import PublicState
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from .. import seal
-from ..layout import HERE, Owner
-from ..ledger_entry import StandardOptions, TreeOptions
+from ..host.layout import HERE, Owner
+from ..records import seal
+from ..records.ledger_entry import StandardOptions, TreeOptions
 from .description import LAUNCH, LOGS, RUN, Service
 from .started_with import STARTED
 from .supervisord import RUNTIME_FILES

@@ -9,9 +9,9 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import TypedDict
 
-from .. import files
-from ..layout import is_darwin
-from ..ledger import Ledger
+from ..host import files
+from ..host.layout import is_darwin
+from ..records.ledger import Ledger
 from .control import State
 from .description import RUN, Service
 

@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from .. import ledger
 from ..host import trees
-from ..layout import is_darwin
-from ..ledger import Entry
+from ..host.layout import is_darwin
+from ..records import ledger
+from ..records.ledger import Entry
 from . import order, resting, started_with
 from .control import Control, SupervisorError, tail
 from .description import RUN, Service

@@ -8,10 +8,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from .. import files
-from ..files import Refused
-from ..ledger import Entry, Ledger, restore
+from ..host import files
+from ..host.files import Refused
 from ..placement.place import Placement
+from ..records.ledger import Entry, Ledger, restore
 from . import managed_block, startup_files
 from .user_files import User
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 import shlex
 from pathlib import Path
 
-from .. import files
-from ..changes import Changes
-from ..files import Refused
-from ..ledger import Entry
-from ..ledger_entry import Facts
+from ..host import files
+from ..host.files import Refused
 from ..placement.uninstall_report import UninstallReport
+from ..records.changes import Changes
+from ..records.ledger import Entry
+from ..records.ledger_entry import Facts
 from . import user_files
 from .user_files import User
 

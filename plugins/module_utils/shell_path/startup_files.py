@@ -8,7 +8,7 @@ import subprocess
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .. import files, programs
+from ..host import files, programs
 from .user_files import User, rights_of
 
 KNOWN = {"bash", "zsh", "sh", "dash", "ksh", "fish"}

@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import cast
 
-from .. import accounts, files, programs
-from ..files import Refused
+from ..host import accounts, files, programs
+from ..host.files import Refused
 
 FLAGS = os.O_NOFOLLOW | os.O_NONBLOCK | os.O_CLOEXEC  # opening a FIFO must not block
 # The seconds that reading a file may take, and the exit code for one that does not exist.

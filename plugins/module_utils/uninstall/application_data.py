@@ -9,14 +9,14 @@ import time
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
-from .. import files, ledger, seal
-from ..errors import HintedError
 from ..gate import moved
 from ..gate.hosts import Gate
 from ..gate.ledgers import AllLedgers
-from ..host import trees
-from ..layout import HERE
+from ..host import files, trees
+from ..host.layout import HERE
+from ..messages.errors import HintedError
 from ..placement.uninstall_report import DataDirectory
+from ..records import ledger, seal
 
 # Not among the daily backups, of which old ones are deleted.
 KEPT = Path(f"{HERE.prefix}/var/backups/rabbitry-data")

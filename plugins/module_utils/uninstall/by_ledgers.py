@@ -6,18 +6,18 @@ import os
 from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
-from .. import accounts, files, layout, seal
-from ..changes import removal
 from ..gate import aside, moved, purge, written
 from ..gate.hosts import TYPES, Gate
 from ..gate.ledgers import AllLedgers
-from ..host import processes, trees
-from ..ledger import ROOT, Entry, Ledger, original, restore
+from ..host import accounts, files, layout, processes, trees
+from ..messages.phrases import some
 from ..packages.base_manager import Manager
 from ..packages.managers import forget
-from ..phrases import some
 from ..placement import selinux
 from ..placement.uninstall_report import BEFORE, UninstallReport
+from ..records import seal
+from ..records.changes import removal
+from ..records.ledger import ROOT, Entry, Ledger, original, restore
 from ..services import launchd, out_of_service, supervisor, supervisord, systemd
 from ..shell_path import managed_block
 from . import application_data

@@ -13,9 +13,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from .. import programs
-from ..host import trees
-from ..ledger import Ledger
+from ..host import programs, trees
+from ..records.ledger import Ledger
 from ..releases import archive, repair
 from ..releases.error import DeploymentError
 from ..releases.manifest import Manifest

@@ -8,8 +8,8 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from .. import files
-from ..ledger import Ledger
+from ..host import files
+from ..records.ledger import Ledger
 from ..releases import repair
 from ..releases.side_by_side import VersionedDirectory
 from . import pythons

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path
 
-from .. import files
+from ..host import files
 from ..releases import manifest
 from ..releases.manifest import Difference, Manifest
 from . import requirements

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TypedDict
 
-from ..layout import HERE
+from ..host.layout import HERE
 from ..releases.side_by_side import VersionedDirectory
 from ..services.environment_file import variables_in
 from .requirements import installed

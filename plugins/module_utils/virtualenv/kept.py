@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from ..phrases import some
+from ..messages.phrases import some
 from ..version import numbers
 from . import contents, requirements
 

@@ -15,7 +15,7 @@ import urllib.request
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .. import programs
+from ..host import programs
 from .pythons import is_list
 
 # uv tries the first, then the second.

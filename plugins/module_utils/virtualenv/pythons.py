@@ -10,9 +10,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .. import files, programs
-from ..layout import stable_path
-from ..masking import masked
+from ..host import files, programs
+from ..host.layout import stable_path
+from ..messages.masking import masked
 from ..releases.error import DeploymentError
 from . import uv
 

@@ -5,9 +5,8 @@ from __future__ import annotations
 import shutil
 from dataclasses import replace
 
-from .. import files
-from ..host import trees
-from ..ledger import Ledger
+from ..host import files, trees
+from ..records.ledger import Ledger
 from ..releases import manifest, repair
 from ..releases.error import DeploymentError
 from ..releases.manifest import Difference, Manifest

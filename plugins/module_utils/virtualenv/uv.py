@@ -10,10 +10,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from .. import files, programs
-from ..host import downloads, trees
-from ..layout import HERE, is_darwin, stable_path
-from ..masking import masked
+from ..host import downloads, files, programs, trees
+from ..host.layout import HERE, is_darwin, stable_path
+from ..messages.masking import masked
 from ..releases.error import DeploymentError
 from ..releases.shell_environment import LIBPQ
 

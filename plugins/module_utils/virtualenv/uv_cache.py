@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from .. import layout
+from ..host import layout
 from ..releases.error import DeploymentError
 from . import requirements, uv
 

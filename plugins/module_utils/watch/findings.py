@@ -8,9 +8,9 @@ from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from .. import files
-from ..health.finding import SEVERITIES, Finding
-from ..health.judge import CRASHED, Judge
+from ..checks.finding import SEVERITIES, Finding
+from ..checks.judge import CRASHED, Judge
+from ..host import files
 
 SCHEMA = 1
 # Seconds after which an alert is repeated, and for which a problem must be gone to be over.

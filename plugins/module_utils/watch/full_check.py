@@ -8,12 +8,12 @@ import sys
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, replace
 
-from .. import programs
-from ..health.checks.catalog import judge_of
-from ..health.evidence import Evidence
-from ..health.finding import Finding
-from ..health.judge import Judge
-from ..health.limits import NEVER
+from ..checks.evidence import Evidence
+from ..checks.finding import Finding
+from ..checks.judge import Judge
+from ..checks.limits import NEVER
+from ..checks.problems.catalog import judge_of
+from ..host import programs
 from .quick_check import Look
 from .settings import Settings
 
@@ -49,7 +49,7 @@ def examine(settings: Settings) -> Sequence[Finding] | None:
 
 def answer() -> None:
     """The subprocess of `examine`: read the settings from standard input, and print the findings as JSON."""
-    from ..evidence.collect import collect  # an idle watcher does not load the collectors
+    from ..facts.evidence.collect import collect  # an idle watcher does not load the collectors
 
     settings = Settings(**json.load(sys.stdin))
     judge = judge_of(settings.model)

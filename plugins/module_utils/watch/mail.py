@@ -11,7 +11,7 @@ from email import policy, utils
 from email.message import EmailMessage
 from urllib.parse import unquote, urlsplit
 
-from ..layout import is_darwin
+from ..host.layout import is_darwin
 from .message import Message, NotSent
 
 # A mail server's answers during a login.

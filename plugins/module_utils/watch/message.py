@@ -8,12 +8,12 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from types import MappingProxyType
 
-from ..diagnosis.own_error import has_error
-from ..health.finding import Finding
-from ..health.flow import Flow
-from ..health.verdict import Tally
-from ..hints import printed
-from ..model import Stack
+from ..checks.finding import Finding
+from ..checks.flow import Flow
+from ..checks.verdict import Tally
+from ..facts.failure.own_error import has_error
+from ..messages.hints import printed
+from ..stack.model import Stack
 from .documents import MessageDocument
 from .findings import Alert, News
 from .quick_check import Look

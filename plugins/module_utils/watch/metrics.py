@@ -9,12 +9,12 @@ from pathlib import Path
 from socketserver import TCPServer
 from typing import NamedTuple
 
-from ..health import work
-from ..health.flow import Flow
-from ..health.verdict import STATES, verdict
-from ..model import Stack
+from ..checks import work
+from ..checks.flow import Flow
+from ..checks.verdict import STATES, verdict
 from ..outcomes.record import BOUNDS, Total
 from ..services import supervisor
+from ..stack.model import Stack
 from .findings import Alert
 from .quick_check import Look
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from .. import current_run, ledger
+from ..records import current_run, ledger
 
 
 def say(who: Mapping[str, str], begins: bool, root: Path = ledger.ROOT) -> None:

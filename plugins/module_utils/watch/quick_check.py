@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from .. import current_run
-from ..evidence import hosts, status
-from ..evidence.question import Question
-from ..health.evidence import Evidence
-from ..health.sections import ServiceState, Status
+from ..checks.evidence import Evidence
+from ..checks.sections import ServiceState, Status
+from ..facts.evidence import hosts, status
+from ..facts.evidence.question import Question
+from ..records import current_run
 from .settings import Settings
 
 # Seconds after which a running command is ignored, so that a forgotten one does not silence the watcher.

@@ -5,8 +5,8 @@ from __future__ import annotations
 from functools import partial
 from pathlib import Path
 
-from ..evidence import status
-from ..health.checks.catalog import judge_of
+from ..checks.problems.catalog import judge_of
+from ..facts.evidence import status
 from ..waiting import in_time
 from . import quick_check, samples, service, targets
 from .documents import Report, TrialResult

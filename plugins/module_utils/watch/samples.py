@@ -6,10 +6,10 @@ import json
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from .. import files
-from ..health.limits import INTERNAL_QUEUES
-from ..health.servers import Queue
-from ..model import Stack
+from ..checks.limits import INTERNAL_QUEUES
+from ..checks.servers import Queue
+from ..host import files
+from ..stack.model import Stack
 from .quick_check import Look
 
 FILE = "queues.jsonl"

@@ -13,11 +13,11 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from ..evidence import tasks
-from ..evidence.queue_history import was_interrupted
-from ..evidence.status import Memory
-from ..health.checks.catalog import judge_of
-from ..health.finding import Finding
+from ..checks.finding import Finding
+from ..checks.problems.catalog import judge_of
+from ..facts.evidence import tasks
+from ..facts.evidence.queue_history import was_interrupted
+from ..facts.evidence.status import Memory
 from . import full_check, metrics
 from . import quick_check as looks
 from .dead_mans_switch import Switch

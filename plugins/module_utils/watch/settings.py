@@ -9,11 +9,11 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
-from .. import hints
-from ..evidence.question import Question
-from ..health.finding import Finding
-from ..layout import HERE
-from ..model import Stack
+from ..checks.finding import Finding
+from ..facts.evidence.question import Question
+from ..host.layout import HERE
+from ..messages import hints
+from ..stack.model import Stack
 
 SERVICE = "stack-watch"
 FILE = Path(HERE.configuration) / "watch.json"

@@ -15,7 +15,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from .. import programs
+from ..host import programs
 from ..services.lazy_https import LazyHTTPSHandler
 from .message import Message, NotSent
 

@@ -6,7 +6,7 @@ import ssl
 from collections.abc import Mapping
 from contextlib import suppress
 
-from ...module_utils import tls
+from ...module_utils.network import tls
 
 # TLS 1.2 needs three flights of the client.
 FLIGHTS = 4

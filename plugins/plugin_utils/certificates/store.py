@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ...module_utils import files
+from ...module_utils.host import files
 from ..locked_folder import locked
 from ..passwords import CERTIFICATES
 from . import authority, reading

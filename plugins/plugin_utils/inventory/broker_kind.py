@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...module_utils.abilities import Ability
+from ...module_utils.stack.abilities import Ability
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables

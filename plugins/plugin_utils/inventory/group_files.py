@@ -8,7 +8,7 @@ import shlex
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from ...module_utils import files
+from ...module_utils.host import files
 
 # In Ansible's order. It reads only the first that exists, which may be a folder.
 SUFFIXES = ("", ".yml", ".yaml", ".json")

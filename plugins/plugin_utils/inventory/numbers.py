@@ -12,9 +12,10 @@ from dataclasses import asdict, dataclass, field, replace
 from itertools import count
 from pathlib import Path
 
-from ...module_utils import files, projects
-from ...module_utils.layout import SAMPLE_MODULE
+from ...module_utils.host import files
+from ...module_utils.host.layout import SAMPLE_MODULE
 from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
+from ...module_utils.stack import projects
 from .. import dry_state
 from ..fault import Fault
 from ..locked_folder import locked

@@ -7,8 +7,8 @@ from collections.abc import Container, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from ...module_utils.errors import editing
-from ...module_utils.phrases import some
+from ...module_utils.messages.errors import editing
+from ...module_utils.messages.phrases import some
 
 # How `init` marks their comments.
 NEEDED, OPEN, DEVELOPMENT = "needed,", "had a value,", "for development,"

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.errors import Kind
+from ...module_utils.messages.errors import Kind
 from ..fault import Fault
 from ..schema.stack_types import StackVariables, Worker
 from .apps import applications

@@ -15,7 +15,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
 
-from ...module_utils import projects
+from ...module_utils.stack import projects
 from ..collection import COLLECTION
 from ..schema.app_types import App
 from ..stack.description import stack_hosts

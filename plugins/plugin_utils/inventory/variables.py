@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final, cast
 
-from ...module_utils.errors import editing
+from ...module_utils.messages.errors import editing
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.option import MODEL, Option, read, unknown

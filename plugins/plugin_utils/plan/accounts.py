@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from ...module_utils.passwords import derived
+from ...module_utils.records.passwords import derived
 from ..schema.app_types import App
 from ..schema.value_types import Definition
 from ..stack import apps as applications

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from ...module_utils.default_logins import redis_user_of
 from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
+from ...module_utils.stack.default_logins import redis_user_of
 from ..inventory.environment import environment_texts
 from ..inventory.programs import app_programs, program_variables
 from ..schema.app_types import App

@@ -19,11 +19,11 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import trust_as_template
 
-from ...module_utils import files
-from ...module_utils.errors import HintedError
-from ...module_utils.layout import LINUX
-from ...module_utils.probe.guarded_ports import open_roles
-from ...module_utils.projects import DIRECTORY, VARIABLE
+from ...module_utils.facts.preflight.guarded_ports import open_roles
+from ...module_utils.host import files
+from ...module_utils.host.layout import LINUX
+from ...module_utils.messages.errors import HintedError
+from ...module_utils.stack.projects import DIRECTORY, VARIABLE
 from .. import dry_state, passwords
 from ..certificates import wiring as certificates
 from ..collection import COLLECTION

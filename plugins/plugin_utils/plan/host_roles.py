@@ -8,8 +8,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ...module_utils.backup.owner import Owner
-from ...module_utils.layout import stable_path
-from ...module_utils.projects import project_of
+from ...module_utils.host.layout import stable_path
+from ...module_utils.stack.projects import project_of
 from ..schema.app_types import App
 from ..schema.watch import BACKUP
 from .accounts import Accounts

@@ -10,9 +10,9 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
-from ...module_utils import projects
-from ...module_utils.errors import editing
-from ...module_utils.projects import Project
+from ...module_utils.messages.errors import editing
+from ...module_utils.stack import projects
+from ...module_utils.stack.projects import Project
 from ..fault import Fault
 from ..inventory import group_files
 from ..inventory.resolve import Resolver

@@ -10,10 +10,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any, cast
 
-from ...module_utils.default_logins import redis_user_of
-from ...module_utils.model_settings import Client
 from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
 from ...module_utils.redis.settings import fingerprint
+from ...module_utils.stack.default_logins import redis_user_of
+from ...module_utils.stack.model_settings import Client
 from ..schema.app_types import App
 from ..stack.application_report import Queue
 from .accounts import Accounts

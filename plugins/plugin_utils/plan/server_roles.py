@@ -6,9 +6,9 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from ...module_utils.default_logins import GUEST, GUEST_VHOST
 from ...module_utils.packages import pins
 from ...module_utils.rabbitmq.deprecated_features import FEATURES, STATISTICS
+from ...module_utils.stack.default_logins import GUEST, GUEST_VHOST
 from ...module_utils.version import numbers
 from ..schema.app_types import App
 from ..schema.value_types import Definition

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
-from ...module_utils.default_logins import REDIS_USER
-from ...module_utils.groups import APPLICATION_GROUPS
+from ...module_utils.stack.default_logins import REDIS_USER
+from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ..stack import brokers, cluster_nodes
 from ..stack.description import stack_hosts
 from ..stack.managed_addresses import Server, managed_server

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from ...module_utils.accounts import ownership_hint
-from ...module_utils.groups import APPLICATION_GROUPS
-from ...module_utils.health.cluster import conversion_hint
-from ...module_utils.phrases import some_names
-from ...module_utils.probe.answer import AppOnHost, AppVenv, HostFacts
-from ...module_utils.probe.request import AppRequest
+from ...module_utils.checks.cluster import conversion_hint
+from ...module_utils.facts.preflight.answer import AppOnHost, AppVenv, HostFacts
+from ...module_utils.facts.preflight.request import AppRequest
+from ...module_utils.host.accounts import ownership_hint
+from ...module_utils.messages.phrases import some_names
 from ...module_utils.releases.installed import is_cluster_url
+from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ...module_utils.version import numbers
 from ...module_utils.virtualenv.pythons import Wish
 from ..fault import Fault

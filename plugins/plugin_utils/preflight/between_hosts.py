@@ -5,9 +5,9 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Mapping, Sequence
 
-from ...module_utils.groups import APPLICATION_GROUPS
-from ...module_utils.probe.answer import NO_PACKAGE, PackageVersions, UnreachablePeer
-from ...module_utils.probe.request import Peer
+from ...module_utils.facts.preflight.answer import NO_PACKAGE, PackageVersions, UnreachablePeer
+from ...module_utils.facts.preflight.request import Peer
+from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ..fault import Fault
 from ..schema.ports import DISTRIBUTION, EPMD
 from ..schema.stack_types import StackVariables

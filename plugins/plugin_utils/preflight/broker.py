@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 
+from ...module_utils.facts.preflight.answer import NO_PACKAGE, Cookie, HostFacts
 from ...module_utils.packages import pins
 from ...module_utils.packages.upgrades import ROLES
-from ...module_utils.probe.answer import NO_PACKAGE, Cookie, HostFacts
 from ...module_utils.rabbitmq.erlang_cookie import refusal
 from ...module_utils.rabbitmq.upgrades import upgrade_refusal
 from ...module_utils.version import numbers

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ...module_utils.probe.answer import HostFacts
-from ...module_utils.probe.request import FormerBrokers
+from ...module_utils.facts.preflight.answer import HostFacts
+from ...module_utils.facts.preflight.request import FormerBrokers
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from ...module_utils.containers.engine import Engine
+from ...module_utils.facts.preflight.answer import HostFacts
 from ...module_utils.host.machine import System
 from ...module_utils.host.ports import Listener
-from ...module_utils.probe.answer import HostFacts
 from ...module_utils.version import numbers
 from ..fault import Fault
 from ..schema.app_types import App

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from ...module_utils.database_login import LOOPBACK, PAGE, PORTS, Address, DatabaseFault, diagnosis
-from ...module_utils.phrases import some
-from ...module_utils.probe.request import AppUrl
+from ...module_utils.facts.preflight.request import AppUrl
+from ...module_utils.messages.phrases import some
+from ...module_utils.network.database_login import LOOPBACK, PAGE, PORTS, Address, DatabaseFault, diagnosis
 from ...module_utils.releases.archive import Entry
 from ..fault import Fault
 from ..schema.app_types import App

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import asdict
 from typing import Any
 
-from ...module_utils.probe.answer import HostFacts
+from ...module_utils.facts.preflight.answer import HostFacts
 from .. import fingerprint
 from ..fault import Fault
 from ..schema.app_keys import DECISIONS, keys_that_need

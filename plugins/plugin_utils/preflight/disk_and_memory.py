@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator
 
-from ...module_utils.groups import APPLICATION_GROUPS
+from ...module_utils.facts.preflight.answer import HostFacts
 from ...module_utils.host.machine import Disk, Memory
-from ...module_utils.probe.answer import HostFacts
 from ...module_utils.releases.archive import Entry
+from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ..fault import Fault
 
 MIB, BLOCK = 2**20, 4096

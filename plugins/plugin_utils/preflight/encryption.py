@@ -5,7 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Mapping, Sequence
 
-from ...module_utils.probe.answer import HostFacts
+from ...module_utils.facts.preflight.answer import HostFacts
 from ..fault import Fault
 from ..schema.ports import TLS_VARIABLES
 from ..schema.stack import GROUPS
@@ -168,7 +168,7 @@ def judge_handshake(
     serves = any(host in groups.get(group, []) for group in SERVING)
     if mode(stack) == "off" or not source or not serves or judge_files(stack, groups, host):
         return [], []
-    from ...module_utils import tls
+    from ...module_utils.network import tls
     from ..certificates.handshake import handshake_error
 
     address = str(stack["stack_address"] or host)

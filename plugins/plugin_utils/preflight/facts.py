@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Final, NotRequired, TypedDict
 
 from ...module_utils.containers.engine import Engine
+from ...module_utils.facts.preflight.answer import HostFacts
+from ...module_utils.host.layout import LINUX
 from ...module_utils.host.machine import System
-from ...module_utils.layout import LINUX
-from ...module_utils.probe.answer import HostFacts
 from .broker import system_release
 from .derivatives import base_distribution
 

@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
+from ...module_utils.facts.preflight.answer import Contents, ForeignServer, HostFacts
 from ...module_utils.host.ports import Listener
 from ...module_utils.in_application.named_brokers import Named
-from ...module_utils.phrases import counted, some_names
-from ...module_utils.probe.answer import Contents, ForeignServer, HostFacts
+from ...module_utils.messages.phrases import counted, some_names
 from ..fault import Fault
 from ..schema.ports import SERVER_PORTS
 from .macos import is_mac

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from ...module_utils.health.changes import opening
-from ...module_utils.ledger_entry import CLOSED
-from ...module_utils.probe.answer import HostFacts
+from ...module_utils.checks.changes import opening
+from ...module_utils.facts.preflight.answer import HostFacts
+from ...module_utils.records.ledger_entry import CLOSED
 from ..fault import Fault
 from ..guard import judge_environment
 from . import broker, disk_and_memory, system
@@ -126,7 +126,7 @@ def judge_records(seen: HostFacts, wanted: Wanted, *, is_full: bool) -> tuple[li
     """Return (faults, warnings) about the services on a host that no ledger lists."""
     if not seen["unrecorded"]:
         return [], []
-    from ...module_utils.probe import unrecorded
+    from ...module_utils.facts.preflight import unrecorded
 
     message = unrecorded.sentence(wanted.host, seen["unrecorded"], f"{layout_of(seen)['state']}/ledger")
     # `rebuild` runs all roles too, but deletes by the ledgers.

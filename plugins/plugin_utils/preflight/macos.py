@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ...module_utils.layout import PREFIXES
-from ...module_utils.probe.answer import NO_PACKAGE, HostFacts
+from ...module_utils.facts.preflight.answer import NO_PACKAGE, HostFacts
+from ...module_utils.host.layout import PREFIXES
 from ..fault import Fault
 
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from pathlib import Path
 
-from ...module_utils import projects
-from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS, PROGRAMS
+from ...module_utils.stack import projects
+from ...module_utils.stack.groups import APPLICATION, APPLICATION_GROUPS, PROGRAMS
 from ..schema.app_types import App
 
 # {role of an application's part: groups whose hosts have it}; the roles' names begin those of their ledgers.

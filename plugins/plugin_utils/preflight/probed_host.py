@@ -10,12 +10,12 @@ from pathlib import Path
 from typing import Any
 
 from ...module_utils.containers.engine import Engine
-from ...module_utils.groups import APPLICATION, APPLICATION_GROUPS
+from ...module_utils.facts.preflight.answer import AppOnHost, HostFacts
+from ...module_utils.facts.preflight.request import ManagedServers
 from ...module_utils.in_application.named_brokers import BACKEND, BROKER, FILES, Named, urls_in
-from ...module_utils.ledger_entry import Difference
-from ...module_utils.probe.answer import AppOnHost, HostFacts
-from ...module_utils.probe.request import ManagedServers
+from ...module_utils.records.ledger_entry import Difference
 from ...module_utils.releases.archive import BundleError
+from ...module_utils.stack.groups import APPLICATION, APPLICATION_GROUPS
 from .. import fingerprint, passwords
 from ..collection import checksum
 from ..fault import Fault

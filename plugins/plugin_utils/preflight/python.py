@@ -6,8 +6,8 @@ import shlex
 from collections.abc import Callable, Iterator
 from importlib import metadata
 
-from ...module_utils.layout import PREFIXES
-from ...module_utils.probe.answer import HostFacts
+from ...module_utils.facts.preflight.answer import HostFacts
+from ...module_utils.host.layout import PREFIXES
 from ...module_utils.version import numbers
 from ..fault import Fault
 from ..supported import PYTHONS

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
-from ...module_utils.groups import APPLICATION_GROUPS
-from ...module_utils.layout import is_darwin
-from ...module_utils.probe.answer import HostFacts
-from ...module_utils.probe.request import ProbeRequest
+from ...module_utils.facts.preflight.answer import HostFacts
+from ...module_utils.facts.preflight.request import ProbeRequest
+from ...module_utils.host.layout import is_darwin
+from ...module_utils.stack.groups import APPLICATION_GROUPS
 from .. import fingerprint
 from ..fault import Fault
 from ..inventory import managed_servers, variables

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any
 
-from ...module_utils.groups import APPLICATION, PROGRAMS, ROLES
+from ...module_utils.stack.groups import APPLICATION, PROGRAMS, ROLES
 from .. import fingerprint
 
 # Roles that run whenever a host has work, because they read the description of the whole stack.

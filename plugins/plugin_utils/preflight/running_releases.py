@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
 
-from ...module_utils.groups import APPLICATION_GROUPS
+from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ..stack.application_facts import remember_report
 from . import replacement
 from .macos import is_mac

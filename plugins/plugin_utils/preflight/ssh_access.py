@@ -9,8 +9,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ...module_utils import files
-from ...module_utils.errors import not_reached
+from ...module_utils.host import files
+from ...module_utils.messages.errors import not_reached
 from ..fault import Fault
 from ..inventory import group_files
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ...module_utils.facts.preflight.answer import NO_PACKAGE, HostFacts
 from ...module_utils.host.machine import System
-from ...module_utils.probe.answer import NO_PACKAGE, HostFacts
 from ..fault import Fault
 from ..stack.rabbitmq_vendor import ERLANG_OF_DISTRIBUTION
 from ..supported import EXPECTED, REFUSED, TABLE, TESTED, UNKNOWN, support

@@ -13,8 +13,8 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from ...module_utils.probe.answer import HostFacts
-from ...module_utils.probe.request import ProbeRequest
+from ...module_utils.facts.preflight.answer import HostFacts
+from ...module_utils.facts.preflight.request import ProbeRequest
 from .. import reads, run_record
 from ..locked_folder import locked
 from ..run_record import HostRecord, RunRecord

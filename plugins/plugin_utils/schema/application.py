@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...module_utils.model_settings import SmokeTask
+from ...module_utils.stack.model_settings import SmokeTask
 from .option import Option, number
 from .setting import Setting
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...module_utils.groups import PURPOSES
+from ...module_utils.stack.groups import PURPOSES
 from . import application, broker, environment, servers, watch, workers
 from .option import Option, number
 from .setting import Chapter, Setting

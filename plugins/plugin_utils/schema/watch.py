@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...module_utils.model_settings import AlertLimits
+from ...module_utils.stack.model_settings import AlertLimits
 from .option import Option, list_of, number
 from .ports import WATCHER
 from .setting import Setting, port_setting
 
-# Hosts need the defaults and have no schema, so the numbers are in module_utils/model_settings.py.
+# Hosts need the defaults and have no schema, so the numbers are in module_utils/stack/model_settings.py.
 ALERTS = {
     "failure_rise_percent": number(
         "by how many percentage points a task's failure rate must rise to cause an alert",

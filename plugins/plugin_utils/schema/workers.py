@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...module_utils.health.limits import KEPT_DEAD_LETTERS
+from ...module_utils.checks.limits import KEPT_DEAD_LETTERS
 from .option import Option, list_of, number
 from .setting import Setting
 

@@ -11,7 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ...module_utils.masking import without_logins, without_password
+from ...module_utils.messages.masking import without_logins, without_password
 from ...module_utils.releases import archive
 from ...module_utils.releases.manifest import Manifest
 from ...module_utils.releases.origin import Origin, git_state, origin_of

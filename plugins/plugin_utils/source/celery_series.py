@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 
-from ...module_utils import files
+from ...module_utils.host import files
 from ...module_utils.virtualenv import requirements
 from ..stack.celery_versions import LEADING, required_versions
 from .commands import Tools

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from ...module_utils import files
+from ...module_utils.host import files
 from ...module_utils.releases.archive import Entry, permissions_count
 from ...module_utils.releases.manifest import LAG, Manifest
 from ...module_utils.releases.transfer import item_of

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ...module_utils.host import downloads
-from ...module_utils.masking import masked
+from ...module_utils.messages.masking import masked
 from ...module_utils.virtualenv.uv import CROSS
 from ..locked_folder import locked
 from .error import CommandError

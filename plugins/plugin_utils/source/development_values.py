@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from ...module_utils.masking import KEY_WORDS, may_be_secret
+from ...module_utils.messages.masking import KEY_WORDS, may_be_secret
 from . import dotenv_databases, git_origin
 
 # The name of a secret itself, and not of a setting about one, such as TOKEN_URL, or of a key that is public.

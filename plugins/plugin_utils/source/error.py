@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...module_utils.errors import HintedError
+from ...module_utils.messages.errors import HintedError
 
 
 class ProjectError(HintedError, ValueError):

@@ -9,8 +9,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from ...module_utils import files
-from ...module_utils.host import trees
+from ...module_utils.host import files, trees
 from .commands import Tools, program, run
 from .error import CommandError
 from .git_origin import ELSEWHERE, is_shallow

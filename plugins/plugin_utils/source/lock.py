@@ -14,8 +14,7 @@ from typing import Any
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.specifiers import SpecifierSet
 
-from ...module_utils import files
-from ...module_utils.host import trees
+from ...module_utils.host import files, trees
 from ...module_utils.virtualenv import requirements
 from ...module_utils.virtualenv.requirements import Line, normalised
 from . import groups, origins, own_package, project_folder, pylock

@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from pathlib import Path, PurePosixPath
 
-from ...module_utils.errors import editing
-from ...module_utils.projects import OWN, SETTINGS
+from ...module_utils.messages.errors import editing
 from ...module_utils.releases.archive import BundleError
+from ...module_utils.stack.projects import OWN, SETTINGS
 from ...module_utils.virtualenv import requirements
 from ..fault import Fault
 from ..schema.app_types import App

@@ -12,7 +12,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ...module_utils import files
+from ...module_utils.host import files
 from ...module_utils.virtualenv.requirements import OWN_COMMANDS, SENT, lines, normalised
 from . import project, project_folder
 from .commands import Tools

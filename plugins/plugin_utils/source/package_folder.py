@@ -8,7 +8,7 @@ from pathlib import Path
 from packaging.requirements import InvalidRequirement, Requirement
 from packaging.version import InvalidVersion, Version
 
-from ...module_utils.files import checksum
+from ...module_utils.host.files import checksum
 from ...module_utils.virtualenv.requirements import SENT, Line, lines, normalised
 from ..stack.celery_versions import LEADING
 from . import wheel

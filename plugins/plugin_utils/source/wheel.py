@@ -13,8 +13,7 @@ from email.message import Message
 from functools import partial
 from pathlib import Path
 
-from ...module_utils import files
-from ...module_utils.host import trees
+from ...module_utils.host import files, trees
 from ...module_utils.releases import archive
 from ...module_utils.virtualenv.requirements import normalised
 from . import folder

@@ -10,7 +10,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Required, TypedDict, Unpack
 
-from ...module_utils import files
+from ...module_utils.host import files
 from ...module_utils.version import numbers
 from .. import dry_state
 from ..locked_folder import locked

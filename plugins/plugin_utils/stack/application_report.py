@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields
 from typing import Any, TypedDict
 
-from ...module_utils.model_settings import PLAIN, TRANSPORT_OPTIONS, Client
+from ...module_utils.stack.model_settings import PLAIN, TRANSPORT_OPTIONS, Client
 from .celery_settings import GRACE
 
 LIMITS = ("time_limit", "soft_time_limit")

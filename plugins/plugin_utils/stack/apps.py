@@ -7,8 +7,8 @@ from copy import deepcopy
 from dataclasses import asdict
 from typing import Literal, TypeVar, cast
 
-from ...module_utils.health.limits import KEPT_DEAD_LETTERS
-from ...module_utils.probe.request import BrokerLogin
+from ...module_utils.checks.limits import KEPT_DEAD_LETTERS
+from ...module_utils.facts.preflight.request import BrokerLogin
 from ..schema.app_keys import entry_defaults, variable_for
 from ..schema.app_types import App, DeclaredApp
 from ..schema.stack_types import AppEntry, AppSettings

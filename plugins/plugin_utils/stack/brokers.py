@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, TypedDict
 
-from ...module_utils import abilities
 from ...module_utils.redis.databases import LAST_DATABASE as LAST_DATABASE
+from ...module_utils.stack import abilities
 from ..schema.broker import RABBITMQ as RABBITMQ
 from ..schema.broker import REDIS as REDIS
 from .managed_addresses import GROUPS

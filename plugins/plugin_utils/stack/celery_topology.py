@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from ...module_utils.health.limits import dead_letter_bytes
+from ...module_utils.checks.limits import dead_letter_bytes
 from ...module_utils.rabbitmq import countdown_keys
 from ...module_utils.rabbitmq.objects import TICK_QUEUE
 from ..schema.app_types import DeclaredQueue, OwnBinding

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 from packaging.requirements import InvalidRequirement, Requirement
 
-from ...module_utils.health.cluster import WITH_QUORUM as WITH_QUORUM
+from ...module_utils.checks.cluster import WITH_QUORUM as WITH_QUORUM
 from ...module_utils.version import numbers
 from ...module_utils.virtualenv.requirements import lines
 from ..collection import COLLECTION

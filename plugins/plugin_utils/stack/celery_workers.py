@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from typing import Any
 from urllib.parse import quote
 
-from ...module_utils.model_settings import POOLS_WITH
 from ...module_utils.services.description import unit_problems
+from ...module_utils.stack.model_settings import POOLS_WITH
 from ..fault import Fault
 from ..schema.stack_types import Program, Worker
 from ..schema.workers import WORKER

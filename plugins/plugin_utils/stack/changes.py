@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ...module_utils.durations import age
-from ...module_utils.model_settings import Change
+from ...module_utils.messages.durations import age
 from ...module_utils.rabbitmq.objects import TICK_QUEUE
+from ...module_utils.stack.model_settings import Change
 from ..schema.app_types import App, DeclaredApp
 from .application_report import Report
 from .brokers import RABBITMQ

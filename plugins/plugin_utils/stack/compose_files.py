@@ -10,10 +10,9 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from ...module_utils import files
 from ...module_utils.containers.compose_project import MORE
 from ...module_utils.containers.compose_service import escaped, render
-from ...module_utils.host import trees
+from ...module_utils.host import files, trees
 from ...module_utils.releases import archive
 from ...module_utils.services.description import Service
 from .compose_types import ContainedServer, ContainerFile

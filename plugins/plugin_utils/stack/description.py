@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, NotRequired, TypedDict, cast
 
-from ...module_utils import model
 from ...module_utils.from_json import as_data
-from ...module_utils.groups import STACK_GROUPS
-from ...module_utils.model_settings import Change, Client, SmokeTask
+from ...module_utils.stack import model
+from ...module_utils.stack.groups import STACK_GROUPS
+from ...module_utils.stack.model_settings import Change, Client, SmokeTask
 from ..schema.app_types import App
 from ..schema.stack_types import Program, Worker
 from .apps import app_service, apps_consumer_timeout, dead_letter_limit, with_optional_keys

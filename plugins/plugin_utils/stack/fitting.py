@@ -10,8 +10,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import cast
 
-from ...module_utils.model_settings import is_own_backend, replaced_backend
 from ...module_utils.releases.shell_environment import OPEN_FILES
+from ...module_utils.stack.model_settings import is_own_backend, replaced_backend
 from ..schema.app_types import App, DeclaredApp
 from ..schema.stack_types import Worker
 from ..schema.value_types import Definition

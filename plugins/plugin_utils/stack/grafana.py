@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.health import limits
-from ...module_utils.model import App, FlowerEndpoint, Stack
+from ...module_utils.checks import limits
+from ...module_utils.stack.model import App, FlowerEndpoint, Stack
 
 # Queues that no check expects a consumer of: delayed tasks, ticks, dead letters.
 INTERNAL = "|".join(f"{start.replace('.', '[.]')}.*" for start in limits.INTERNAL_QUEUES)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from ...module_utils import layout
+from ...module_utils.host import layout
 from ..schema.value_types import Directory
 
 # The default group of macOS users; Ansible's facts have only its number.

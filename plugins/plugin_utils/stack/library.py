@@ -8,9 +8,9 @@ COLLECTION = Path(__file__).absolute().parents[3]
 FOLDER = COLLECTION / "roles/celery_app/files/lib"
 # {name in lib: file of module_utils}. These import only the standard library.
 SHARED = {
-    "rabbitry_beat_command.py": "health/beat_command.py",
+    "rabbitry_beat_command.py": "checks/beat_command.py",
     "rabbitry_keys.py": "redis/keys.py",
-    "rabbitry_masking.py": "masking.py",
+    "rabbitry_masking.py": "messages/masking.py",
     "rabbitry_record_format.py": "outcomes/record_format.py",
 }
 IMPORTED_BY_LOADER = ("rabbitry_patches.py", "rabbitry_sending.py")

@@ -6,9 +6,9 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ...module_utils import hints
-from ...module_utils.health import limits
-from ...module_utils.model import Stack
+from ...module_utils.checks import limits
+from ...module_utils.messages import hints
+from ...module_utils.stack.model import Stack
 from ..schema.ports import METRICS
 from .grafana import DEAD, IDLE, dashboard
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import Any, TypedDict
 from urllib.parse import urlsplit
 
-from ...module_utils.hints import for_ansible
+from ...module_utils.messages.hints import for_ansible
 from ..fault import Fault
 from ..schema.stack_types import StackVariables
 from .rabbitmq_releases import erlang_mismatch

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import (
     IN_DOUBT,
     SMOKE_WAITS,

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass
 from datetime import UTC, datetime, tzinfo
 from zoneinfo import ZoneInfo
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record import EntryOutcome, entries
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import schedule as record
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import SCHEDULE, of_project

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current

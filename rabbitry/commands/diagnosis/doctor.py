@@ -9,18 +9,18 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge, work
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import celery_dead_letters
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks, judge_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import judge, work
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import (
     with_broker,
     with_gone_hosts,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.flow import Flow
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.judge import Check
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.verdict import BAD_ENDS, Verdict, verdict
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.flow import Flow
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import Check
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import celery_dead_letters
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks, judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import BAD_ENDS, Verdict, verdict
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
 from rabbitry import report
 from rabbitry.controller import own_shell

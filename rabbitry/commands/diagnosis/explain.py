@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 
 from rabbitry import report
 from rabbitry.doctor import log_text, pages

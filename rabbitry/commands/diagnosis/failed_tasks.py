@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import asdict
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record, unfinished
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.unfinished import Begun
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current

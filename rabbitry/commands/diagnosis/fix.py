@@ -9,10 +9,10 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.changes import FIX_PERMISSIONS
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import shortened
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.changes import FIX_PERMISSIONS
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
 
 from rabbitry import report
 from rabbitry.ansible import playbooks

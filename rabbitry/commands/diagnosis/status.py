@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.known import KNOWN
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.known import KNOWN
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current

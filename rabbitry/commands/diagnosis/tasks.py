@@ -8,8 +8,8 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import asdict
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current

@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Iterator, Mapping
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.documents import (
     NO_REPORT,
     Report,

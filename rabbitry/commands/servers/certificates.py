@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.certificates import time_left
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.certificates import time_left
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import store
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.store import CA, FORMER, NEXT
 

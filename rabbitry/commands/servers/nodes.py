@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster import incomplete_queues
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.cluster import incomplete_queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
 
 from rabbitry import report

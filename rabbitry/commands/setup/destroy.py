@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 
 from rabbitry import report
 from rabbitry.ansible import playbooks

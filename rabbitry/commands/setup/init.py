@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.hints import printed
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import printed
 
 from rabbitry import report
 from rabbitry.ansible.inventory_files import faults_in_text

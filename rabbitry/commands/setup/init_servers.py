@@ -8,8 +8,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import projects
-from ansible_collections.rabbitry.stack.plugins.module_utils.phrases import counted, some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry.ansible.inventory_files import secrets_remark
 from rabbitry.commands.setup.new import close_name, name_faults

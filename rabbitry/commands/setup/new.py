@@ -9,9 +9,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import digest
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import digest
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import STACK_GROUPS
 
 from rabbitry import report
 from rabbitry.detect.decisions import decisions

@@ -8,8 +8,8 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding, shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding, shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 
 from rabbitry import report
 from rabbitry.ansible import playbooks

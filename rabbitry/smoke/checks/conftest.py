@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import shown_name
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import SmokeTask
 from redis import RedisError
 
 from rabbitry.connections import connect

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import masked
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import SmokeTask
 
 from rabbitry.call import ending
 from rabbitry.call.application import Application, Request

@@ -6,7 +6,7 @@ import uuid
 
 import pika
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.cluster import (
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.cluster import (
     incomplete_queues,
     missing_nodes,
 )

@@ -12,8 +12,8 @@ import subprocess
 from dataclasses import asdict
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.broker_objects import Binding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.task_routes import Router
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.broker_objects import Binding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.task_routes import Router
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.application import without_copies

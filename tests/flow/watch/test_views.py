@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import START_TIME
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import START_TIME
 
 from tests.flow.watch.watched import Watched
 from tests.support import application

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.hints import without_remarks
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import without_remarks
 
 from rabbitry import report
 from rabbitry.errors import Fault

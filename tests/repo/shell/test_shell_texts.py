@@ -17,7 +17,7 @@ EXCEPTIONS = {
     ("plugins/plugin_utils/preflight/foreign_servers.py", "read -rs"): "POSIX has no way to hide a password",
     ("plugins/plugin_utils/preflight/foreign_servers.py", "tail --pid"): "a Mac gets `brew services`",
     ("plugins/module_utils/packages/dnf.py", "ps -C"): "only Linux has dnf",
-    ("plugins/module_utils/health/known.py", "overcommit_memory"): "only Linux has that setting",
+    ("plugins/module_utils/checks/known.py", "overcommit_memory"): "only Linux has that setting",
     ("troubleshooting/redis/overcommit/README.md", "overcommit_memory"): "only Linux has that setting",
     ("plugins/module_utils/shell_path/directories.py", "set -gx"): "it is for fish",
     ("rabbitry/env/formats.py", "$(printf"): "it is the first half of a word",

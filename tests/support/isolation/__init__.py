@@ -13,8 +13,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
-from ansible_collections.rabbitry.stack.plugins.module_utils import programs as host_programs
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import programs as host_programs
 
 from tests.support.isolation import hidden_machine
 from tests.support.repository import ROOT

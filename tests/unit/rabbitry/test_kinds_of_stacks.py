@@ -12,8 +12,8 @@ from dataclasses import replace
 from typing import get_args
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.abilities import REFUSALS, Ability, Kind
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.abilities import REFUSALS, Ability, Kind
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import broker_kind
 from invoke import Config, Context
 from invoke.parser import Parser, ParserContext

@@ -2,8 +2,11 @@
 
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.masking import masked
-from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import essentials, with_first_cause
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import masked
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.tracebacks import (
+    essentials,
+    with_first_cause,
+)
 
 from rabbitry import events, report, terminal_text
 from rabbitry.dev.processes import with_short_banner

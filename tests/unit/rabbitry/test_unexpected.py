@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils import version
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import Unexpected
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import Unexpected
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import client
 
 from rabbitry import unexpected

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import metrics, service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import Look

@@ -5,12 +5,12 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import TEMPORARY
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import TEMPORARY
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import NOT_PROVEN, REFUTED
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.drain import LONG
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import TasksFail, Trial
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import SmokeTask
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import soft_limit
 
 from rabbitry.smoke.own_tasks import OwnTasks

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import settings
 
@@ -46,4 +46,4 @@ def test_its_service_starts_what_was_put_there(given: dict[str, Any]) -> None:
     assert program["path"] in service.command and program["path"] in service.watch
     assert service.name == settings.SERVICE and service.ready.file == str(settings.READY)
     module, names = packed(program["content"])
-    assert module == "watch.service" and "evidence.collect" in names
+    assert module == "watch.service" and "facts.evidence.collect" in names

@@ -12,8 +12,8 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict, cast
 
-from ... import current_run, seal
-from ...errors import REPORTED
+from ...messages.errors import REPORTED
+from ...records import current_run, seal
 
 if TYPE_CHECKING:
     from ...arguments.release import ReleaseArguments
@@ -99,7 +99,7 @@ def _as_result(step: Callable[[], Mapping[str, object]]) -> StepResult:
     try:
         return cast(StepResult, step())
     except REPORTED as caught:
-        from ...obstacles import explained
+        from ...host.obstacles import explained
 
         error = explained(caught)
         more: StepResult = {

@@ -6,7 +6,7 @@ import socket
 from pathlib import Path
 from typing import TypedDict
 
-from ...errors import Fault, HintedError
+from ...messages.errors import Fault, HintedError
 from ...services import supervisor
 from ...services.description import Service
 from ..handover import Handover

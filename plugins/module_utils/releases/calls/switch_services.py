@@ -7,10 +7,10 @@ from pathlib import Path
 from typing import TypedDict
 
 from ...arguments.rollout import RolloutArguments
-from ...changes import removal
-from ...errors import Fault, HintedError, Kind
-from ...model_settings import SmokeTask
+from ...messages.errors import Fault, HintedError, Kind
+from ...records.changes import removal
 from ...services import supervisor
+from ...stack.model_settings import SmokeTask
 from ..error import DeploymentError
 from ..handover import Handover
 from ..history import Release

@@ -9,9 +9,8 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from ... import files
-from ...accounts import acting_as
-from ...host import trees
+from ...host import files, trees
+from ...host.accounts import acting_as
 from ..error import DeploymentError
 from ..manifest import Item, item_at
 from ..shapes import Account, Writes

@@ -12,7 +12,7 @@ import sys
 from functools import partial
 from pathlib import Path
 
-from ... import programs
+from ...host import programs
 from ..commands import Place, words_of
 from ..error import CannotImportError, DeploymentError, refusal
 from ..import_check import account, import_check

@@ -12,13 +12,13 @@ from pathlib import Path
 from typing import Any
 
 from ...arguments.release import ReleaseArguments
-from ...changes import removal
-from ...layout import SAMPLE_MODULE
-from ...ledger import Ledger
-from ...masking import masked
-from ...model_settings import is_own_backend, replaced_backend
+from ...host.layout import SAMPLE_MODULE
+from ...messages.masking import masked
+from ...records.changes import removal
+from ...records.ledger import Ledger
 from ...services import supervisor
 from ...services.environment_file import secrets_in
+from ...stack.model_settings import is_own_backend, replaced_backend
 from .. import history, manifest, permissions, privacy, repair, restore, sharing, transfer
 from ..commands import Place, command_hashes, name_of, run_all, run_due, words_of
 from ..error import ServersNeededError

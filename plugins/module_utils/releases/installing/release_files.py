@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from ...arguments.release import ReleaseArguments
-from ...ledger import Ledger
+from ...records.ledger import Ledger
 from .. import manifest, repair, restore, transfer
 from ..import_check import account
 from ..manifest import Difference, Manifest

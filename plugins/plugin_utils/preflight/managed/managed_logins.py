@@ -7,9 +7,9 @@ from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ....module_utils.phrases import some
-from ....module_utils.probe.answer import ManagedFault
-from ....module_utils.probe.request import PASSWORD_MARK, ManagedServers, ProbeRequest
+from ....module_utils.facts.preflight.answer import ManagedFault
+from ....module_utils.facts.preflight.request import PASSWORD_MARK, ManagedServers, ProbeRequest
+from ....module_utils.messages.phrases import some
 from ....module_utils.rabbitmq.deprecated_features import PERMIT
 from ...fault import Fault
 from ...schema.app_types import App

@@ -5,12 +5,12 @@ from __future__ import annotations
 import shlex
 from collections.abc import Sequence
 
-from ....module_utils.probe.answer import ManagedFault
-from ....module_utils.probe.request import RedisNeeds
+from ....module_utils.facts.preflight.answer import ManagedFault
+from ....module_utils.facts.preflight.request import RedisNeeds
 from ...fault import Fault
 from ...schema.app_types import App
 
-# What cannot be done without each use of module_utils/probe/managed_redis.py. The stack needs the first.
+# What cannot be done without each use of facts/preflight/managed_redis.py. The stack needs the first.
 NEEDED = {
     "results": "store results",
     "chords": "complete chords",

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from ansible.module_utils.testing import patch_module_args
 from ansible_collections.rabbitry.stack.plugins.module_utils import module
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import explanation
 
 HOST = socket.gethostname()

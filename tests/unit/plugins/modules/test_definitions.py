@@ -5,12 +5,12 @@ from __future__ import annotations
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import declared as drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import grants
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import Broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import compare
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document, hash_password
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.modules import broker, definitions
 
 ALL = {"configure": ".*", "write": ".*", "read": ".*"}

@@ -9,7 +9,8 @@ from pathlib import Path
 
 import pytest
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout, ledger, seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import ledger, seal
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import guard
 
 from tests.support.repository import ROOT

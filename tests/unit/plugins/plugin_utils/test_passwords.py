@@ -5,8 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils import passwords as on_host
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import passwords as on_host
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
 

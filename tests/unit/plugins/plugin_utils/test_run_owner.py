@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run, seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run, seal
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import ROLES
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import ROLES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, tags
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import roles
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_groups import work_groups

@@ -5,7 +5,11 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import answer, host_facts, request
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight import (
+    answer,
+    host_facts,
+    request,
+)
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps import applications
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import app_types, stack_types

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import age
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup.archive import MANIFEST, PROOF
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import checksum
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import checksum
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.backup_key import backup_recipient
 
 from rabbitry.backup.archive import open_backup, verify_files

@@ -12,7 +12,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.hints import WITHOUT_STACK
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import WITHOUT_STACK
 from invoke.collection import Collection
 from invoke.config import Config
 from invoke.context import Context

@@ -13,7 +13,7 @@ FILES = {
     "README.md": "",
     "inv": "#!/bin/sh\n",
     "playbooks/site.yml": "",
-    "plugins/module_utils/files.py": "",
+    "plugins/module_utils/host/files.py": "",
     "plugins/modules/place.py": "#!/usr/bin/python\n",
     "roles/redis/README.md": "",
     "roles/redis/tasks/main.yml": "",

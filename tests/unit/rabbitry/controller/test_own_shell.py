@@ -6,7 +6,7 @@ import os
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path.user_files import User
 
 from rabbitry.controller import own_shell

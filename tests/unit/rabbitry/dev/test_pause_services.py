@@ -8,7 +8,7 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 
 from rabbitry.commands.daily.dev import dev
 from rabbitry.commands.setup.up import up

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
 
 from rabbitry.doctor.application_warnings import of_project, warnings

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.service import UNKNOWN
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.service import UNKNOWN
 
 from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence

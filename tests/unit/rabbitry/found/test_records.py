@@ -9,8 +9,8 @@ import time
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import tls
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import redis as evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import redis as evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.network import tls
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import record
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import schedule
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run, ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run, ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.planned_stops import say
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import command_at_work
 

@@ -7,8 +7,8 @@ import threading
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import rabbitmq_figures
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import rabbitmq_figures
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
 
 from rabbitry.servers import broker_effect
 from rabbitry.servers.clients import Clients

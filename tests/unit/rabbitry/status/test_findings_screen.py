@@ -6,7 +6,7 @@ import sys
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding, shown_name
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding, shown_name
 
 from rabbitry import report
 from rabbitry.commands.diagnosis.status import faults_of

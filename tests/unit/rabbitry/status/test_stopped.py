@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
 from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.status import stopped

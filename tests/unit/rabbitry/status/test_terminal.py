@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import work as evidence_work
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import work as evidence_work
 
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status import terminal

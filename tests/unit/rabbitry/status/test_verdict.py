@@ -9,7 +9,7 @@ from collections import Counter
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import tasks
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import tasks
 
 from rabbitry.status.work import AppWork
 from tests.unit.shared.evidence.overviews import overview

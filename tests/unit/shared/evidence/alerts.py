@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
 
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.symptoms import rank

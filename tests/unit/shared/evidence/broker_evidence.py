@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
 
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.typed import app_evidence

@@ -6,9 +6,9 @@ import copy
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import judge_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Status
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Status
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import Look
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.settings import Settings
 

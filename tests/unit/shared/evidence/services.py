@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 
 from tests.unit.shared.evidence.typed import app_evidence
 

@@ -8,8 +8,8 @@ import typing
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.sections import Sections
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Sections
 
 # Lists whose entries keep all that RabbitMQ's API tells, and a key of files from 1.0.0.
 UNTYPED = (".rabbitmq.queues", ".rabbitmq.nodes", ".redis.ticks")

@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Any
 from unittest.mock import patch
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import accounts
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 USER = pwd.getpwuid(os.geteuid()).pw_name
 GROUP = grp.getgrgid(os.getegid()).gr_name

@@ -8,12 +8,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import accounts, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import Apt
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledgers import (
     Retirement,

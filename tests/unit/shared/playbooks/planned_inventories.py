@@ -11,7 +11,7 @@ import sys
 from pathlib import Path
 
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 
 from tests.support.repository import ROOT, files, needs_history
 

@@ -12,10 +12,10 @@ from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import writes
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.place import Placement
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, import_check, transfer
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import in_use, install
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.permissions import trees_of

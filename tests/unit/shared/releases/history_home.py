@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory

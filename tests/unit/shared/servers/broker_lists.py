@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from urllib.parse import quote
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.broker_objects import BrokerObjects
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.broker_objects import BrokerObjects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import celery_topology
 
 from rabbitry.stack.model import Stack

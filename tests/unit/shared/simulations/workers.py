@@ -14,8 +14,8 @@ from datetime import UTC, datetime
 from itertools import count
 from types import SimpleNamespace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import flow, tasks
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import flow, tasks
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import unfinished
 
 from rabbitry.stack.model import Stack

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import not_reached
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import not_reached
 
 from rabbitry.errors import Fault
 from rabbitry.stack import absent

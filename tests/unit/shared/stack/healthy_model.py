@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import STACK_GROUPS
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import LINUX
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import LINUX
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import STACK_GROUPS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import questions

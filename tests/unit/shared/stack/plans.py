@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import PurePath
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import LINUX
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import LINUX
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import read_model
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan import inputs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import Plan, plan

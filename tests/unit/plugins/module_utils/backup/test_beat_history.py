@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import beat_history
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 
 from tests.unit.shared.hosts.placement import USER
 

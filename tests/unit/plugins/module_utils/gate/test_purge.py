@@ -10,8 +10,8 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate import aside, in_use, purge
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor, systemd
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledgers import Retirement
 

@@ -7,8 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import programs
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import downloads
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import downloads, programs
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import uv
 

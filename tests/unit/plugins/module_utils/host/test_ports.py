@@ -7,7 +7,7 @@ import socket
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import name_of_id
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.accounts import name_of_id
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.ports import (
     clients_of,
     leading_words,

@@ -5,8 +5,7 @@ from __future__ import annotations
 import os
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import synchronous
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, synchronous
 
 
 def has_attribute(path):

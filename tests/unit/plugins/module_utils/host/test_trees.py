@@ -8,8 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import programs
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes, trees
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes, programs, trees
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import application_data

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.maintenance import services
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import out_of_service
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import Absence
 

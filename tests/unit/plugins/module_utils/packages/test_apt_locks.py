@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import apt_locks
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
 
 from tests.unit.shared.hosts.fake_apt import FakeApt
 

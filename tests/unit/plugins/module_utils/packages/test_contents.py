@@ -5,12 +5,12 @@ from __future__ import annotations
 import shutil
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Changes
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import managers, side_effects
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.base_manager import Manager
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.contents import Contents
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.changes import Changes
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 BROUGHT = (
     "usr",

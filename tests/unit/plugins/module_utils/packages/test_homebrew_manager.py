@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import brew
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.homebrew_manager import Homebrew

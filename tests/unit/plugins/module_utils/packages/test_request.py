@@ -7,12 +7,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import request
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import LISTS, Apt, list_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.dpkg import Dpkg
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.request import Request
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger, load_all
 
 from tests.unit.shared.hosts.placement import MINE
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import side_effects
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.apt import Apt
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 STATUS = "".join(
     f"Package: {name}\nStatus: {wish} ok installed\nVersion: 1\n\n"

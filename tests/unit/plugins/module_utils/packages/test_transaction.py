@@ -8,10 +8,10 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import hold_units
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.transaction import Transactions
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 from tests.support.wait import wait_until
 from tests.unit.shared.hosts.fake_apt import FakeApt

@@ -9,15 +9,16 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import in_application, layout, version
+from ansible_collections.rabbitry.stack.plugins.module_utils import in_application, version
 from ansible_collections.rabbitry.stack.plugins.module_utils.backup import listing
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError, Unexpected
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence import logs
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import logs
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import trial
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError, Unexpected
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import call, pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import Stack
 
 from tests.support.repository import ROOT
 from tests.unit.shared.hosts.packed_calls import in_child
@@ -38,7 +39,7 @@ def pay(): pass
 
 def test_a_package_has_what_its_modules_import_and_no_more() -> None:
     found = pack.sources("virtualenv.install")
-    assert {"virtualenv.install", "virtualenv.uv", "releases.error", "errors"} <= found.keys()
+    assert {"virtualenv.install", "virtualenv.uv", "releases.error", "messages.errors"} <= found.keys()
     assert not [name for name in found if name.startswith(("watch", "evidence", "rabbitmq"))]
 
 

@@ -8,9 +8,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import accounts
-from ansible_collections.rabbitry.stack.plugins.module_utils.accounts import AccountError, run
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import accounts
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.accounts import AccountError, run
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 from tests.unit.shared.hosts.placement import GROUP, USER, Place
 

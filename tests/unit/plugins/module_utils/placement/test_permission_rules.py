@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import Refused
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import (
     Owners,
     Standard,

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import mode_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import mode_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import permission_walk
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Owners, Tree
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_walk import (

@@ -6,8 +6,9 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import ledger
 
 from tests.unit.shared.hosts.placement import GROUP, USER, Place, directory, file, link_of_a_service
 

@@ -10,13 +10,13 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.changes import Changes
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import selinux
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.uninstall_report import (
     UninstallReport,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.changes import Changes
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import systemd
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 

@@ -6,7 +6,7 @@ import ssl
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import (
     Broker,
     BrokerError,

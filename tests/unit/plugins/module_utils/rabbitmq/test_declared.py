@@ -6,10 +6,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import declared
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import digest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Unreachable
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 
 LOGIN = {"username": "admin", "password": "s3cret"}
 EXPORTED = {"vhosts": [{"name": "app"}], "users": [{"name": "admin", "tags": ["administrator"]}]}

@@ -7,7 +7,7 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, objects
 
 QUEUE = {"vhost": "app", "name": "jobs", "durable": True, "auto_delete": False}

@@ -7,7 +7,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, prune
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import (
     plan,

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import SUDO
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SUDO
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, renewal
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import BrokerError
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.objects import document

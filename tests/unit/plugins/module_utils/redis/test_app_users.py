@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.passwords import derived
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.passwords import derived
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.settings import (
     Server,
     acl_rules,

@@ -7,9 +7,12 @@ from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import TRANSPORT_OPTIONS, Client
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import (
+    TRANSPORT_OPTIONS,
+    Client,
+)
 
 APP = {
     "vhost": "app",

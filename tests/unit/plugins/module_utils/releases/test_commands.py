@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import name_of, words_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError

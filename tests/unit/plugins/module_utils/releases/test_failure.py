@@ -8,10 +8,10 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.tracebacks import with_first_cause
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import libraries
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import failure
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.failure import Failure, explain
-from ansible_collections.rabbitry.stack.plugins.module_utils.tracebacks import with_first_cause
 
 CHAINED = """
 import atexit, sys

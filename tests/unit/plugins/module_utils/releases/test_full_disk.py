@@ -6,8 +6,9 @@ import errno
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import current_run, files, ledger, seal
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run, ledger, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import drain, handover
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.handover import temporary_of

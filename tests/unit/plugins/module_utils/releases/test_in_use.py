@@ -6,8 +6,8 @@ import os
 from contextlib import suppress
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement import provisional
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 
 from tests.unit.shared.releases.build_host import Host, prepared_host

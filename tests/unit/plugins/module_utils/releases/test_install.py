@@ -9,8 +9,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, repair
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import (
     DeploymentError,

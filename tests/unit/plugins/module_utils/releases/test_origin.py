@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release

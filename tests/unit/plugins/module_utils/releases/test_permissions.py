@@ -7,9 +7,9 @@ import random
 import subprocess
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift.ownership import Ownership
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import load_all
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.ownership import Ownership
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Manifest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 

@@ -6,7 +6,8 @@ import os
 from dataclasses import dataclass, field
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files, ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.store import Store

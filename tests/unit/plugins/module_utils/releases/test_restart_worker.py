@@ -7,7 +7,7 @@ import time
 from functools import partial
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import restart_worker as call
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.restart_worker import (
     restart_worker,

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import rolling, rollout
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls import switch_services
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError

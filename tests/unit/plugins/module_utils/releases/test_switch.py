@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install

@@ -8,13 +8,13 @@ from collections import Counter, defaultdict
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.model_settings import SmokeTask
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.verdict import QUIET
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import trial
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Trial
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import Task, Unanswered
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model_settings import SmokeTask
 
 from tests.unit.shared.releases.rollout_machine import A, B, C, Machine
 

@@ -12,8 +12,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import brew
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     brew_services,

@@ -9,10 +9,10 @@ import threading
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import seal
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
-from ansible_collections.rabbitry.stack.plugins.module_utils.errors import HintedError
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import HintedError
+from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import lost_data
 
 PATTERNS = ["dump.rdb", "appendonlydir"]

@@ -6,7 +6,7 @@ import plistlib
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.layout import HERE
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import HERE
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Tree
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     launchd,

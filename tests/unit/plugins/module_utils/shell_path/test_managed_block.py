@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.files import Refused
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import Refused
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path import managed_block
 
 PATH = Path("/home/o'brien/.profile")

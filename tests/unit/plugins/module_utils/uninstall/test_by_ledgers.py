@@ -6,10 +6,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger, load_all
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.errors import PackageError
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import supervisor
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall.by_ledgers import (
     Retirement,

@@ -8,7 +8,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import build, requirements
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.build import Recipe

@@ -14,9 +14,9 @@ from typing import Any
 from zipfile import ZipFile
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift import additions
-from ansible_collections.rabbitry.stack.plugins.module_utils.drift.differences import drift
-from ansible_collections.rabbitry.stack.plugins.module_utils.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift import additions
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements

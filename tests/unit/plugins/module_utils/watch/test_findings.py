@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts, write_document
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message
 

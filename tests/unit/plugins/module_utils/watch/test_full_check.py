@@ -8,8 +8,8 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.limits import NEVER
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import NEVER
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import full_check, metrics, service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
@@ -36,7 +36,9 @@ def test_the_packed_program_examines_without_packages(
     full = {"pulse": {"services": {}}, "backup": {"due": NOW, "fault": "damaged"}}
     evidence = {"schema": 2, "host": "localhost", "time": NOW, "sections": full, "faults": {}}
     # In place of the collector that looks at this machine.
-    sources = pack.sources("watch.service") | {"evidence.collect": f"def collect(_): return {evidence!r}"}
+    sources = pack.sources("watch.service") | {
+        "facts.evidence.collect": f"def collect(_): return {evidence!r}"
+    }
     monkeypatch.setattr(pack, "sources", lambda *_: sources)
     monkeypatch.setattr(pack, "package", pack.package.__wrapped__)
     (tmp_path / "stack-watch").write_text(pack.script("watch.service"))

@@ -12,7 +12,10 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.evidence.queue_history import Flow, QueueHistory
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.queue_history import (
+    Flow,
+    QueueHistory,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import (
     delivery,
     metrics,

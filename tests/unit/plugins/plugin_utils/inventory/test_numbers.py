@@ -3,8 +3,8 @@
 import json
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import installed
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.projects import Project
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import numbers
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.broker import check_broker

@@ -7,7 +7,7 @@ import shutil
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.projects import Project
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.projects import Project
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.projects import with_absolute_paths
 
 from tests.unit.shared.playbooks.team_folder import run, shown, team

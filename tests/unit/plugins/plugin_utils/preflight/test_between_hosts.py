@@ -6,7 +6,7 @@ import socket
 from collections.abc import Iterator
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import peers
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight import peers
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import between_hosts
 

@@ -6,8 +6,8 @@ import ssl
 import subprocess
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import tls
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import managed_logins
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight import managed_logins
+from ansible_collections.rabbitry.stack.plugins.module_utils.network import tls
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.authority import Pair
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import encryption

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils import layout
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.facts import host_facts
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.host import judge
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.groups import ROLES, STACK_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import ROLES, STACK_GROUPS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import roles
 

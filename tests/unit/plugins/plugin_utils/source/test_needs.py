@@ -5,7 +5,9 @@ from __future__ import annotations
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe.found_on_host import inspect_application
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight.found_on_host import (
+    inspect_application,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import Entry
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import needs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application

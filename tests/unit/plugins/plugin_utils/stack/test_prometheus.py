@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
-from ansible_collections.rabbitry.stack.plugins.module_utils.model import Stack
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import Stack
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.metrics import HELP
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import prometheus
 

@@ -6,7 +6,7 @@ import json
 from contextlib import nullcontext
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
 from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError

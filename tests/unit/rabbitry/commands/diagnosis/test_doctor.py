@@ -9,12 +9,12 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health import judge
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks import catalog, redis_replication
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.checks.catalog import checks
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import judge
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import catalog, redis_replication
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
 
 from rabbitry import report
 from rabbitry.commands.diagnosis import doctor

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 
 from rabbitry.commands.diagnosis import explain
 from rabbitry.doctor import log_text

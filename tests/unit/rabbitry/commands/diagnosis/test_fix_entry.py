@@ -9,8 +9,8 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.entry import Entry
-from ansible_collections.rabbitry.stack.plugins.module_utils.health.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
 from rabbitry import report
 from rabbitry.ansible import playbooks

@@ -7,7 +7,7 @@ import json
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.durations import age
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
 
 from rabbitry.stack.model import Stack
 from rabbitry.status.health import Overview

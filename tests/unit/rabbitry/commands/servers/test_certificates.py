@@ -11,7 +11,7 @@ from typing import Any
 from unittest.mock import Mock
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import passwords
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import reading
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates.wiring import host_certificate

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe import managed_logins as probe
-from ansible_collections.rabbitry.stack.plugins.module_utils.probe.managed_redis import USES
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight import managed_logins as probe
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight.managed_redis import USES
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import client
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.managed import managed_redis

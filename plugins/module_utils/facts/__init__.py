@@ -1,0 +1,1 @@
+"""Collects the facts of a host, without changing or judging anything."""

@@ -1,0 +1,178 @@
+"""Collects the evidence for `doctor` on a host: facts, states, logs, and answers of servers and applications.
+
+The sections are collected in parallel, so that one which fails or hangs does not stop the others. Secrets are
+masked in the result.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import fields, is_dataclass
+from functools import partial
+from pathlib import Path
+from typing import cast
+
+from ...checks.evidence import Evidence
+from ...checks.facts_section import FactsSection
+from ...checks.sections import NO_SECTIONS, HostDocument, Pulse, Sections, ServiceState
+from ...checks.server_sections import NO_BROKER
+from ...messages import masking
+from ...stack.model import Stack
+from ...waiting import in_time
+from ..drift import verify
+from ..preflight import host_facts
+from . import app, backups, certificates, failing, hosts, logs, processes, rabbitmq, redis, status, system
+from .question import Depth, DockerFacts, Question
+
+SCHEMA = 2
+# Seconds after which a section counts as hanging; the requests in the sections have shorter limits.
+DEADLINE = 15.0
+# How often the services' states are read at most, and the seconds between.
+READS, PAUSE = 4, 0.25
+
+
+def _facts(question: Question) -> FactsSection:
+    """Collect the host's facts, the same as for preflight. Differences in RabbitMQ's ledger are left out if
+    the stack has no RabbitMQ of its own.
+    """
+    has_rabbitmq, managed = bool(question.stack.brokers), question.stack.managed
+    username, password = question.login("admin") if has_rabbitmq else ("", "")
+    is_own = {"rabbitmq": has_rabbitmq, "redis": "redis-server" not in managed}
+    facts = host_facts.collect(
+        {
+            "servers": [server for server in is_own if is_own[server]],
+            "username": username,
+            "password": password,
+            "redis_password": question.login("redis")[1],
+        },
+        is_quick=False,
+    )
+    section = cast(FactsSection, facts)
+    section["drift"] = [
+        change for change in section["drift"] if has_rabbitmq or change["owner"] != "rabbitmq"
+    ]
+    return section
+
+
+def _states(question: Question) -> Pulse:
+    """Read the states of this host's services. While systemd restarts one, the reason is missing, so they are
+    read again.
+    """
+    for _ in range(READS):
+        states = status.services(question.services)
+        if not any(_is_restarted(state) for state in states.values()):
+            break
+        time.sleep(PAUSE)
+    return {"services": states}
+
+
+def _is_restarted(service: ServiceState) -> bool:
+    return bool(service["state"] == "starting" and service["restarts"] and not service["reason"])
+
+
+# {name of a section: what returns that section alone}
+Collectors = Mapping[str, Callable[[Question], Sections]]
+# The sections that are the same for a stack on hosts and in containers.
+ANYWHERE: Collectors = {
+    "servers": lambda question: {"servers": status.servers(question)},
+    "system": lambda question: {"system": system.collect(question)},
+    "rabbitmq": lambda question: {"rabbitmq": rabbitmq.collect(question, Depth.FULL).answer},
+    "redis": lambda question: {"redis": redis.collect(question, Depth.FULL)},
+    "app": lambda question: {"app": app.collect(question)},
+    "certificates": lambda question: {"certificates": certificates.collect(question)},
+}
+ON_HOSTS: Collectors = {
+    "facts": lambda question: {"facts": _facts(question)},
+    "pulse": lambda question: {"pulse": _states(question)},
+    "logs": lambda question: {"logs": logs.collect(question)},
+    "processes": lambda question: {"processes": processes.collect(question)},
+    "backup": lambda question: {"backup": backups.collect(question)},
+    "peers": lambda question: {"peers": hosts.silent_peers(question)},
+    **ANYWHERE,
+}
+
+
+def _content_changes(question: Question, ledgers: Path) -> FactsSection:
+    """Find what was changed or added by hand in RabbitMQ and Redis since the last run, for containers."""
+    username, password = question.login("admin")
+    login = {"username": username, "password": password}
+    verified = verify.verify(ledgers, login, question.login("redis")[1])
+    return {"drift": verified["drift"], "additions": verified.get("additions", [])}
+
+
+def _in_containers(docker: DockerFacts) -> Collectors:
+    """The collectors for a stack in containers, which use Docker's answers in place of a supervisor's."""
+    return {
+        "facts": lambda question: {"facts": _content_changes(question, Path(docker["ledgers"]))},
+        "pulse": lambda _: {"pulse": {"services": docker["services"]}},
+        "logs": lambda _: {
+            "logs": {name: logs.without_routine(lines) for name, lines in docker["logs"].items()}
+        },
+        "processes": lambda _: {"processes": docker["processes"]},
+        **ANYWHERE,
+    }
+
+
+def collect(question: Question, collectors: Collectors | None = None) -> HostDocument:
+    """Collect all evidence of this host for `doctor`, in parallel and with secrets masked. Each section is in
+    `sections`, or in `faults` if it failed.
+    """
+    if question.stack.found:
+        # Nothing else of the machine is Rabbitry's to judge.
+        collectors = collectors or {name: ANYWHERE[name] for name in ("servers", "rabbitmq")}
+    collectors = collectors or (_in_containers(question.docker) if question.docker else ON_HOSTS)
+    started = time.monotonic()
+
+    def ask(collector: Callable[[Question], Sections]) -> tuple[Sections, str]:
+        try:
+            return collector(question), ""
+        except Exception as error:  # any error is reported as the section's fault
+            return {}, f"{type(error).__name__}: {error}"
+
+    seconds = DEADLINE + (app.deadline(question) - app.DEADLINE)
+    answers = in_time({name: partial(ask, collector) for name, collector in collectors.items()}, seconds)
+    late = Sections(), f"took longer than {seconds:g} s"
+    sections = Sections()
+    for section, _ in answers.values():
+        sections |= section
+    faults = {name: fault for name in collectors if (fault := answers.get(name, late)[1])}
+    if "logs" in collectors:
+        seen = Evidence(question.host, time.time(), sections)
+        section, fault = ask(
+            lambda _: {"access": tried} if (tried := failing.collect(question, seen)) else {}
+        )
+        sections, faults = sections | section, faults | ({"access": fault} if fault else {})
+    document: HostDocument = {
+        "schema": SCHEMA,
+        "host": question.host,
+        "time": time.time(),
+        "seconds": round(time.monotonic() - started, 3),
+        "sections": sections,
+        "faults": faults,
+    }
+    secrets = [*question.secrets.values(), *app.secrets_of(question)]
+    masked: HostDocument = masking.masked(document, secrets, _names(question.stack, sections))
+    return masked
+
+
+def _names(stack: Stack, sections: Sections) -> set[str]:
+    """The names that masking must keep, because checks compare them: the texts in the stack's model, and the
+    broker's vhosts, users and queues.
+    """
+    broker = NO_BROKER | ((NO_SECTIONS | sections)["rabbitmq"] or NO_BROKER)
+    names = [str(entry["name"]) for entry in (*broker["vhosts"], *broker["users"])]
+    return {*_texts(stack), *names, *(queue["name"] for queue in broker["queues"])}
+
+
+def _texts(value: object) -> Iterator[str]:
+    """Yield all strings in a value of the stack's model, except in fields that have their default."""
+    if isinstance(value, str):
+        yield value
+    elif is_dataclass(value):
+        for field in fields(value):
+            if (part := getattr(value, field.name)) != field.default:
+                yield from _texts(part)
+    elif isinstance(value, (dict, list, tuple)):
+        for part in value.values() if isinstance(value, dict) else value:
+            yield from _texts(part)

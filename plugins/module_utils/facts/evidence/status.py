@@ -1,0 +1,242 @@
+"""Collects the quick evidence of a host, for `status` and the watcher: services, and figures of servers."""
+
+from __future__ import annotations
+
+import http.client
+import os
+import re
+import time
+from collections.abc import Mapping, Sequence
+from contextlib import closing
+from dataclasses import asdict, dataclass, field
+from pathlib import Path
+from typing import cast
+
+from ...backup import listing
+from ...checks.evidence import Evidence
+from ...checks.facts_section import RunMark
+from ...checks.flow import Flow
+from ...checks.limits import SHORT
+from ...checks.sections import (
+    NO_QUEUE_CHANGES,
+    NO_SERVICE,
+    Attempt,
+    FlowerAnswer,
+    FlowRecord,
+    ServiceState,
+    Status,
+)
+from ...checks.server_sections import NO_BROKER, BrokerAnswer, has_queues
+from ...host import ports, processes
+from ...host.layout import HERE
+from ...network import tls
+from ...outcomes.summary import Reader
+from ...records import current_run
+from ...records.ledger import Entry
+from ...releases.history import History, HistoryAnswer, Release
+from ...services import out_of_service, supervisor
+from ...services.readiness import hanging
+from ...stack.model import BROKER, WATCHER, Endpoint, FlowerEndpoint
+from ...virtualenv import requirements
+from . import attempts, dropped_messages, flow, host_memory, queue_history, rabbitmq, redis, tasks, upgrades
+from .question import Depth, Question
+from .rabbitmq_figures import TIMEOUT
+
+BACKUP, BACKUP_SETTINGS = "stack-backup", Path(HERE.configuration) / "backup.json"
+# Seconds before a second look at the queues, in which a worker has written what it has begun.
+SECOND_LOOK = 2.5
+
+
+def flower_health(end: FlowerEndpoint, question: Question) -> FlowerAnswer:
+    """Whether the health check of a Flower succeeds, or why it gives no answer."""
+    try:
+        with closing(tls.http(end.host, end.port, TIMEOUT, question.context(end))) as connection:
+            connection.request("GET", f"{end.path}/healthcheck")
+            return {"healthy": connection.getresponse().status == 200}
+    except ConnectionRefusedError:
+        return {"fault": f"{end.service} refuses connections at {end.host}:{end.port}"}
+    except (OSError, http.client.HTTPException) as error:
+        return {"fault": f"{end.service} does not answer at {end.host}:{end.port}: {error}"}
+    except ValueError as error:
+        return {"fault": str(error)}
+
+
+PACKAGES = ("celery", "kombu", "redis", "flower")
+
+
+def services(names: Sequence[str]) -> dict[str, ServiceState]:
+    """The states of these services by their names."""
+    states = cast(dict[str, ServiceState], supervisor.states(names))
+    recorded = supervisor.recorded(names)
+    for name, entry in recorded.items():
+        if states[name]["running"] and (reason := hanging(supervisor.service_of_entry(entry))):
+            states[name] |= {"state": "unhealthy", "reason": reason}
+        elif not states[name]["running"]:
+            states[name]["unit"] = supervisor.service_of_entry(entry).unit
+    listening = ports.ports_of({name: int(state["pid"] or 0) for name, state in states.items()})
+    running = {name: process for name in names if (process := processes.find(states[name]["pid"] or 0))}
+    links = {name: link for name in running if name in recorded and (link := _current(recorded[name]))}
+    paths = processes.paths_of([running[name] for name in links])
+    for name, link in links.items():
+        directory = "".join(paths.get(running[name].pid, ())[:1])
+        states[name] |= {"release": _release(directory), "linked": _release(os.path.realpath(link))}
+    return {
+        name: {
+            **states[name],
+            "listens": listening[name]["listens"],
+            "from": listening[name]["from"],
+            "frozen": name in running and running[name].state in ("T", "t"),
+        }
+        for name in names
+    }
+
+
+def _current(service: Entry) -> str:
+    return next((path for path in service.get("watch", ()) if path.endswith("/current")), "")
+
+
+def _release(directory: str) -> str:
+    return found[1] if (found := re.search(r"/releases/([0-9a-f]{16})\b", directory)) else ""
+
+
+@dataclass
+class Memory:
+    """What the watcher keeps between its polls. It repeats its `attempts` only a minute after `attempted`."""
+
+    attempts: dict[str, Attempt] = field(default_factory=dict)
+    attempted: float = 0.0
+    queues: queue_history.QueueHistory = field(default_factory=queue_history.QueueHistory)
+    readers: dict[str, Reader] = field(default_factory=dict)
+
+
+def servers(
+    question: Question, memory: Memory | None = None, states: Mapping[str, ServiceState] | None = None
+) -> Status:
+    """Query the broker, Redis and Flower for the figures that `status` and the watcher use; needs the
+    passwords of `monitor` and `redis`.
+
+    Only the watcher has a `memory`; others read what it counted. `states` saves asking the supervisor again.
+    """
+    broker, end, flows = _queues(question, is_watcher=memory is not None)
+    if states is None:
+        states = {} if question.docker or question.stack.found else services(question.services)
+    running = releases_running(question, states)
+    out = {} if question.docker else out_of_service.read(question.ledgers).hosts
+    asks_for_all = question.reaches(question.stack.broker.service)
+    speaks = has_queues(broker) and asks_for_all
+    if memory:
+        queues = broker["queues"] if broker and (speaks or end) else ()
+        # A host that does not ask the broker may lack the password of `monitor`.
+        asked = end or question.stack.endpoints.management
+        api = question.management(asked, "monitor", TIMEOUT) if asked and queues else None
+        history = memory.queues.collect(question, queues, api, time.time())
+    else:
+        history = queue_history.read(time.time()) if question.runs(WATCHER) else {}
+    kept = memory or Memory()
+    if not 0 <= time.time() - kept.attempted < SHORT:
+        sends = speaks and not (NO_BROKER | (broker or NO_BROKER))["alarms"]
+        kept.attempts, kept.attempted = attempts.collect(question, states, sends=sends), time.time()
+    return {
+        "broker": broker,
+        "backend": redis.collect(question, Depth.QUICK),
+        "flower": own_flowers(question),
+        "idle": (NO_QUEUE_CHANGES | history)["idle"],
+        "attempts": kept.attempts,
+        "queue_history": history,
+        "work": tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
+        "flow": flows,
+        "in_use": {
+            question.host: {} if question.host in out else {app: own[0] for app, own in running.items()}
+        },
+        "maintenance": {host: asdict(absence) for host, absence in out.items()},
+        "backup": listing.uncopied_backup(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
+        "dropped": dropped_messages.collect(question),
+        "time": time.time(),
+        "ticks": redis.ticks(question) if speaks else {},
+        **_machine(question, states),
+    }
+
+
+def _machine(question: Question, states: Mapping[str, ServiceState]) -> Status:
+    """Collect the host's memory and what an upgrade of its system brings, if the stack runs right on it."""
+    if question.docker or question.stack.found:
+        return {}
+    apps = [own.app for own in question.per_app() if own.services]
+    return {
+        "memory": host_memory.collect(states),
+        "offered_broker": upgrades.offered_broker() if question.runs(BROKER) else None,
+        "new_python": {app.name: upgrades.new_python(Path(app.home)) for app in apps},
+    }
+
+
+def _queues(
+    question: Question, *, is_watcher: bool
+) -> tuple[BrokerAnswer | None, Endpoint | None, dict[str, FlowRecord]]:
+    """Ask the broker and the workers' records, and again if these leave a doubt; the watcher's next look is
+    its second. Returns (the broker's answer, the management API that gave it, each application's flow).
+    """
+    is_last = is_watcher
+    while True:
+        broker, end = rabbitmq.collect(question, Depth.QUICK)
+        if not (broker and has_queues(broker) and question.reaches(question.stack.broker.service)):
+            return broker, end, {}
+        flows = flow.collect(question, broker, everywhere=not is_watcher)
+        seen = Evidence(question.host, time.time(), {"servers": {"broker": broker, "flow": flows}})
+        if is_last or not any(Flow(own, seen).is_in_doubt for own in question.stack.per_app()):
+            return broker, end, flows
+        is_last = True
+        time.sleep(SECOND_LOOK)
+
+
+def releases_running(question: Question, states: Mapping[str, ServiceState]) -> dict[str, list[str]]:
+    """{application: the releases that its processes on this host run, the linked one last}; {} in containers.
+
+    Where no process tells, that is the linked release.
+    """
+    found = {}
+    for own in () if question.docker else (one for one in question.per_app() if one.services):
+        if linked := Release.linked(Path(own.app.home)).release:
+            seen = {(NO_SERVICE | states.get(name, {}))["release"] for name in own.services} - {""}
+            found[own.app.name] = sorted(seen or [linked], key=lambda release: (release == linked, release))
+    return found
+
+
+def take(question: Question) -> Status:
+    """Collect everything that `status` shows of this host."""
+    found = without_servers(question)
+    return {**found, **servers(question, states=found["services"])}
+
+
+def without_servers(question: Question) -> Status:
+    """Collect this host's services and releases, for which no server is asked."""
+    apps = question.stack.apps
+    if question.stack.found:
+        return {"host": question.host, "services": {}}
+    states = question.docker["services"] if question.docker else services(question.services)
+    histories = releases({app.name: Path(app.home) for app in apps})
+    for name, running in releases_running(question, states).items():
+        histories[name]["running"] = running
+    return {
+        "host": question.host,
+        "services": states,
+        "versions": {app.name: versions(Path(app.home)) for app in apps},
+        "releases": histories,
+        "run": {} if question.docker else cast(RunMark, current_run.last()),
+    }
+
+
+def own_flowers(question: Question) -> dict[str, FlowerAnswer]:
+    """The result of the health check of each Flower on this host, by its service's name."""
+    flowers = [app.flower for app in question.stack.apps if app.flower and question.runs(app.flower.service)]
+    return {end.service: flower_health(end, question) for end in flowers}
+
+
+def versions(home: Path) -> dict[str, str]:
+    """{package: version} of the PACKAGES in an application's environment."""
+    found = requirements.installed(home / "venv")
+    return {name: version for name, version in found.items() if name in PACKAGES}
+
+
+def releases(homes: Mapping[str, Path]) -> dict[str, HistoryAnswer]:
+    """The deployment history of each application on this host, by name; see `History.as_dict`."""
+    return {name: History(home).as_dict() for name, home in homes.items() if (home / "current").is_symlink()}

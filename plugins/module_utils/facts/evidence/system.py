@@ -1,0 +1,80 @@
+"""Facts of the machine that can disturb services: kernel settings, clock, disks, SELinux, Homebrew."""
+
+from __future__ import annotations
+
+import http.client
+import re
+import ssl
+import time
+from pathlib import Path
+
+from ...checks.sections import HomebrewLeftovers, Selinux, System
+from ...host import files, machine
+from ...host.layout import HERE
+from ...network import tls
+from ...services import brew_services
+from ...services.control import tail
+from ...stack.model import FlowerEndpoint
+from .question import Question
+
+# Directories in which services write; missing ones are left out.
+WRITTEN = ("var/lib/rabbitmq", "var/lib/redis", "var/log", "var/lib/rabbitry", "opt/rabbitry", "tmp")
+TIMEOUT = 2.0
+AUDIT_LINES = 400
+# A program in brackets is one that systemd was starting.
+DENIED = re.compile(
+    r'avc:\s+denied.*comm="\(?(?:beam\.smp|epmd|redis-server|valkey-server|celery|flower|launch)\)?"'
+)
+FORMULAE = ("rabbitmq", "redis", "valkey", "erlang")
+PARENTS = ("Cellar", "opt", "etc", "var/lib", "var/log", "var/db")
+
+
+def collect(question: Question, root: Path = Path("/")) -> System:
+    """Collect the machine's clock, memory overcommit, disks, SELinux and Homebrew, and Flower's
+    HTTP status.
+    """
+    disks = machine.disks([str(path) for name in WRITTEN if (path := root / name).exists()])
+    return {
+        "clock": time.time(),
+        "overcommit": files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
+        "disks": disks,
+        "selinux": _selinux(root),
+        "flower": {
+            app.name: _flower(app.flower, question.context(app.flower))
+            for app in question.stack.apps
+            if app.flower and question.runs(app.flower.service)
+        },
+        "homebrew": homebrew(Path(HERE.prefix), root) if HERE.prefix else None,
+    }
+
+
+def _selinux(root: Path) -> Selinux:
+    enforcing = files.text_or_empty(root / "sys/fs/selinux/enforce").strip() == "1"
+    lines = tail(str(root / "var/log/audit/audit.log"), AUDIT_LINES) if enforcing else []
+    return {"enforcing": enforcing, "denials": [line for line in lines if DENIED.search(line)][-10:]}
+
+
+def _flower(end: FlowerEndpoint, context: ssl.SSLContext | None) -> int:
+    connection = tls.http(end.host, end.port, TIMEOUT, context)
+    try:
+        connection.request("GET", f"{end.path}/")
+        return connection.getresponse().status
+    except (OSError, http.client.HTTPException):
+        return 0
+    finally:
+        connection.close()
+
+
+def homebrew(prefix: Path, root: Path = Path("/"), owner: int = 0) -> HomebrewLeftovers:
+    """Find what `sudo brew services` has left: launchd daemons, and the stack's files below Homebrew's
+    `prefix` that belong to the user id `owner`.
+    """
+    daemons = [str(path) for name in FORMULAE for path in brew_services.daemons(name, root)]
+    owned = [
+        path
+        for parent in PARENTS
+        for name in FORMULAE
+        for path in (prefix / parent).glob(f"{name}*")
+        if path.lstat().st_uid == owner
+    ]
+    return {"daemons": daemons, "root_owned": [str(path) for path in owned]}

@@ -1,0 +1,1 @@
+"""Errors, hints and the parts of sentences, and how secrets are kept out of them."""
