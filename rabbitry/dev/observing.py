@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import os
 import tempfile
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -14,7 +14,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing import uses
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import masked, may_be_secret
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.development_values import ON
 
 from rabbitry import report
 from rabbitry.controller import programs
@@ -22,7 +21,6 @@ from rabbitry.detect import own_settings
 from rabbitry.detect.dev_commands import Development
 from rabbitry.detect.observed import Observation
 from rabbitry.detect.project import Project
-from rabbitry.detect.values import DEBUG, off_like
 from rabbitry.dev import dotenv_files, first_worker
 from rabbitry.dev.folder import own_venv, up_to
 from rabbitry.dev.packages import COMPLETE
@@ -76,23 +74,10 @@ def observe(top: Path, project: Project) -> Observation:
             secrets = [value for name, value in given.items() if may_be_secret(name, value)]
             cause = masked(found.error, secrets).partition("\n")[0]
             raise NotObservedError(f"the import of `{module}` has failed with {cause}")
-    if off := _switched_off({**with_dotenv, **given}, found.variables):
-        # A server runs without debugging, and its settings may then name other packages and servers.
-        with suppress(NotObservedError):
-            found = found if (other := imported(given | off)).error else other
     if (given.keys() - with_dotenv.keys() - ours.keys()) & {*ADDRESSES.values()}:
         # That address was not the project's.
         found.broker = ""
     return Observation(found, from_here(venv), shell)
-
-
-def _switched_off(values: Mapping[str, str], read: Container[str]) -> dict[str, str]:
-    """The value that turns each switch for debugging off which is on in `values`, and was `read`."""
-    return {
-        name: off_like(text)
-        for name, text in values.items()
-        if name in read and DEBUG.fullmatch(name) and text.lower() in ON
-    }
 
 
 def _built_by_dev(top: Path) -> Path | None:

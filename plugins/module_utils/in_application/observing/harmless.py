@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from ..writes import WRITING, real_path
+from .no_network import refuse_connections
 
 # Commands that only ask, such as the search for a library, or for the version of a program or a checkout.
 ASKING = re.compile(
@@ -144,6 +145,5 @@ class Scratch:
                 return connect(self.place(name, writes=True) if is_file else database, *given, **options)
 
             sqlite3.connect = sqlite3.dbapi2.connect = to_copy
-        # PostgreSQL's client library connects without Python's sockets.
-        os.environ["PGOPTIONS"] = "-c default_transaction_read_only=on"
+        refuse_connections()
         sys.addaudithook(self._refuse)

@@ -240,6 +240,8 @@ def main(module: str, top: str, folder: str, *of_web: str) -> None:
                 import_module(name)
     except (Exception, SystemExit) as error:
         uses.error = f"{type(error).__name__}: {error}"
+        # No hook tells of the connection that a driver in C was refused.
+        harmless.REFUSED += ["a connection"] if re.search(r"(?i)\bconnect(ion)?\b", str(error)) else []
     uses.refused = list(dict.fromkeys(harmless.REFUSED))
     watch.add_modules()
     with suppress(Exception):

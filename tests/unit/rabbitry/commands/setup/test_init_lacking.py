@@ -211,13 +211,9 @@ def test_a_copy_of_all_variables_uses_none(here: Machine, capsys, copy: str) -> 
     assert "MILL_REGION" not in screen(capsys)
 
 
-@pytest.mark.parametrize(
-    ("otherwise", "found"),
-    [("import redis; cache = redis.Redis()", ["localhost:6379"]), ("raise KeyError('SECRET')", [])],
-)
-def test_the_import_takes_the_branch_of_a_server(here: Machine, capsys, otherwise: str, found) -> None:
-    code = f'if os.getenv("DEBUG") != "True":\n    {otherwise}\n'
-    assert lacking(here, project(here, code, {".env": "DEBUG=True"})) == found
+def test_the_import_takes_only_the_developers_branch(here: Machine, capsys) -> None:
+    code = 'if os.getenv("DEBUG") != "True":\n    import redis; cache = redis.Redis()\n'
+    assert lacking(here, project(here, code, {".env": "DEBUG=True"})) == []
     assert "1 module with Python" in screen(capsys)
 
 

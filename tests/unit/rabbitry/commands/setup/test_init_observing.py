@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 import sqlite3
+import sys
 from pathlib import Path
 
 import pytest
@@ -93,6 +94,26 @@ socket.create_connection(("localhost", {port}))
             server.accept()
     assert {"kind": "address", "name": f"localhost:{port}", "at": "tasks.py:8"} in found
     assert not (shop / "made").exists() and "has ended early" in screen(capsys)
+
+
+@pytest.mark.parametrize("family", [socket.AF_INET, socket.AF_UNIX])
+def test_a_driver_in_c_reaches_no_server(here: Machine, capsys, family: int) -> None:
+    here.monkeypatch.chdir(here.home)
+    is_local = family == socket.AF_UNIX
+    with socket.create_server("database" if is_local else ("127.0.0.1", 0), family=family) as server:
+        server.setblocking(False)
+        place = b"../database" if is_local else server.getsockname()[1].to_bytes(2) + bytes([127, 0, 0, 1])
+        head = bytes([0, family]) if sys.platform == "darwin" else family.to_bytes(2, sys.byteorder)
+        code = f"""
+import ctypes
+libc, address = ctypes.CDLL(None), {head + place!r}.ljust(16, bytes(1))
+if libc.connect(libc.socket({int(family)}, 1, 0), address, len(address)):
+    raise RuntimeError("connection to server failed")
+"""
+        needs(here, project(here, code))
+        with pytest.raises(BlockingIOError):
+            server.accept()
+    assert "does not allow a connection" in screen(capsys)
 
 
 def test_modules_and_variables_that_no_line_shows_are_found(here: Machine) -> None:
