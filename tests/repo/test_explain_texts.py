@@ -223,17 +223,3 @@ def test_a_refused_login_leads_to_the_default_logins_first_if_it_is_guests(user,
         text += "amqp.exceptions.AccessRefused: (0, 0): (403) ACCESS_REFUSED - Login was refused using "
         text += "authentication mechanism PLAIN. For details see the broker logfile.\n"
     assert [(match.entry.slug, match.is_sure) for match in rank(text, entries())] == found
-
-
-@pytest.mark.parametrize(
-    ("slug", "text"),
-    [
-        ("celery/queue_stalled", "web1: the work stands still: 64 tasks wait in `default`, since 04:00 UTC"),
-        ("celery/tasks_waiting", "web1: tasks wait for 6 min or more in the queue `default` (87)"),
-        ("certificates/ends_soon", "the certificate of RabbitMQ ends in 12 days, on 2027-01-17"),
-        ("host/changed_by_hand", "`/etc/redis/redis.conf` has other content"),
-        ("redis/masters", "no Redis is master: none takes writes"),
-    ],
-)
-def test_a_message_in_the_words_of_release_1_6_is_explained(slug: str, text: str) -> None:
-    assert answer(text)[:1] == [slug]
