@@ -18,7 +18,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projec
 
 from rabbitry import spelling
 from rabbitry.errors import StackError, editing
-from rabbitry.moved_pages import MOVED_PAGES
 
 HERE = Path(__file__).resolve().parents[1]
 # The Ansible collection in an installed package, where Ansible finds it through Python's path.
@@ -153,7 +152,7 @@ def _page_without_clone(page: re.Match[str]) -> str:
     """
     if not page["manual"]:
         return str(PRODUCT / page[0])
-    if page["manual"] not in MOVED_PAGES and not (PRODUCT / "docs" / page["manual"]).is_file():
+    if not (PRODUCT / "docs" / page["manual"]).is_file():
         return page[0]  # a file of the user's
     command = f"rabbitry help {page['manual']}"
     return command if page["pager"] else f"`{command}`"

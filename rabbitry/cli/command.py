@@ -9,7 +9,7 @@ import os
 import re
 import signal
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
 from importlib import import_module
@@ -54,10 +54,9 @@ CHOOSING = """
 WITHOUT = "\n--without: skip these hosts, for example because they are down; separate their names with commas"
 ALL = "\n--all: in a project's folder, apply the command to all projects on the stack"
 # A line of a command's docstring that tells about an option, with the deeper indented lines that continue it.
-# A `risky` letter deletes, replaces or repeats something. It works, for the scripts that use it, but the help
-# leaves it out, and at a terminal it asks first: in other programs `-n` means "change nothing".
+# An option that deletes, replaces or repeats something has no letter: elsewhere `-n` means "change nothing".
 OPTION = re.compile(
-    r"^(?P<indent> *)--(?P<name>[\w-]+)(?:, -(?P<letter>\w)|, risky -(?P<risky>\w))?: "
+    r"^(?P<indent> *)--(?P<name>[\w-]+)(?:, -(?P<letter>\w))?: "
     r"(?P<help>.*(?:\n(?P=indent) +\S.*)*)\n?",
     re.M,
 )
@@ -112,14 +111,13 @@ class Command(Task[Any]):
     def option_help(self) -> dict[str, str]:
         return {name: " ".join(found["help"].split()) for name, found in self.option_lines.items()}
 
-    def get_arguments(self, ignore_unknown_help: bool | None = None, *, risky: bool = True) -> list[Argument]:
-        """Return the command's options for Invoke, with or without the risky letters."""
+    def get_arguments(self, ignore_unknown_help: bool | None = None) -> list[Argument]:
+        """Return the command's options for Invoke."""
         # Invoke takes each option's help out of the task when it makes the option.
         self.help, lines = self.option_help, self.option_lines
-        letters = {name: one["letter"] or (risky and one["risky"]) or "" for name, one in lines.items()}
         return [
             Argument(
-                names=[argument.names[0], *letters[argument.names[0]]],
+                names=[argument.names[0], *(lines[argument.names[0]]["letter"] or "")],
                 kind=argument.kind,
                 default=argument.default,
                 help=argument.help,
@@ -147,7 +145,6 @@ class Command(Task[Any]):
                 # An option of Invoke for programs that Invoke runs; the commands run none by Invoke.
                 raise StackError("`--dry` cannot tell what a command would do", "./inv up --check")
             check_version(ROOT)
-            self._confirm_letters(options)
             with (
                 warnings_before_failure(),
                 state_access.explained(ROOT),
@@ -165,19 +162,6 @@ class Command(Task[Any]):
             report.complete_commands(None)
         if code:
             sys.exit(code)
-
-    def _confirm_letters(self, options: Mapping[str, Any]) -> None:
-        """At a terminal, let the user confirm each risky one-letter option; raises StackError on a no."""
-        if options.get("yes") or options.get("check") or not sys.stdin.isatty():
-            return
-        whole = {word.partition("=")[0] for word in sys.argv[1:]}
-        for option, line in self.option_lines.items():
-            letter, is_given = line["risky"], options.get(option.replace("-", "_"))
-            if not (letter and is_given) or f"--{option}" in whole:
-                continue
-            question = f"`-{letter}` means `--{option}`: {self.option_help[option]}. Go on?"
-            if any(re.match(f"-[a-z]*{letter}", word) for word in whole) and not report.confirm(question):
-                raise StackError("nothing was changed", f"./inv {self.name.replace('_', '-')} --help")
 
     def _on_stack(
         self, env: str = "", inventory: str = "", on: str = "", without: str = "", **options: Any
@@ -260,13 +244,11 @@ class Commands(Collection):
     """The commands. Only those in `typed` are asked for their options, because that imports their code."""
 
     typed = ""
-    is_completing = False
-    """Whether options are listed for a shell, which does not get the risky letters."""
 
     def to_contexts(self, ignore_unknown_help: bool | None = None) -> list[ParserContext]:
         """The options of the typed commands, for Invoke's parser."""
         return [
-            ParserContext(name, args=self[name].get_arguments(risky=not self.is_completing))
+            ParserContext(name, args=self[name].get_arguments())
             for name in self.task_names
             if name in self.typed
         ]
@@ -277,10 +259,20 @@ class CommandLine(Program):
 
     collection: Commands
 
+    def core_args(self) -> list[Argument]:
+        """Invoke's own options. Only those that print something keep their letter, because Invoke would
+        silently take any other for its own, also behind a command.
+        """
+        options = super().core_args()
+        for option in options:
+            if option.names[0] not in ("help", "list", "version"):
+                option.names = option.names[:1]
+        return options
+
     def print_task_help(self, name: str) -> None:
-        """Print the help of the command `name`, without the one-letter forms of risky options."""
+        """Print the help of the command `name`."""
         command = self.collection[name]
-        options = command.get_arguments(risky=False)
+        options = command.get_arguments()
         report.line(help_text.of_command(name, command.__doc__ or "", options, command.traits.word))
 
     def print_help(self) -> None:
@@ -293,7 +285,6 @@ class CommandLine(Program):
     def parse_tasks(self) -> None:
         """Parse the command with its positional words; for an unknown word, suggest the closest one."""
         self.collection.typed = " ".join(self.argv[1:])
-        self.collection.is_completing = self.args.complete.value
         self.core.unparsed = with_option_names(own_and_passed_on(self.core.unparsed)[0], self.collection)
         try:
             super().parse_tasks()

@@ -12,7 +12,6 @@ from invoke.parser.argument import Argument
 from rabbitry.cli.completion import NAME
 from rabbitry.errors import StackError, listed
 from rabbitry.installation import PRODUCT
-from rabbitry.moved_pages import MOVED_PAGES
 
 WIDTH = 80
 # {the package of some commands: their purpose}, in the order of the help.
@@ -55,11 +54,11 @@ def manual() -> dict[str, Path]:
 
 
 def page(name: str) -> Path:
-    """The file of a page of the manual, or of its successor if it has moved. `name` may leave out docs/ and
-    reference/. StackError for an unknown page.
+    """The file of a page of the manual. `name` may leave out docs/ and reference/. StackError for an unknown
+    page.
     """
     pages, name = manual(), name.removeprefix("docs/")
-    if path := pages.get(MOVED_PAGES.get(name, name)) or pages.get(f"reference/{name}"):
+    if path := pages.get(name) or pages.get(f"reference/{name}"):
         return path
     (nearest,) = difflib.get_close_matches(name, pages, 1, cutoff=0)
     raise StackError(

@@ -5,41 +5,17 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
-
 from rabbitry.cli import help_text
-from rabbitry.contributing.repository import git
-from rabbitry.errors import StackError
-from rabbitry.moved_pages import MOVED_PAGES
-from tests.support.repository import ROOT, files, for_each, needs_history, text
+from tests.support.repository import ROOT, files, for_each, text
 
 MOST_WORDS_OF_README = 1_000
-RELEASES = [path.parent.name for path in files() if path.match("tests/released/*/interface.json")]
 # Files that name pages of other projects' manuals.
 FOREIGN = {"plugins/plugin_utils/source/patterns.py", "plugins/plugin_utils/supported.py"}
 PAGES = [path for path in files() if path.parts[0] == "docs" and path.suffix == ".md"]
 GUIDES = [path for path in PAGES if len(path.parts) == 2 and path.stem not in ("figures", "stored-data")]
 
 
-@pytest.mark.parametrize("release", RELEASES)
-def test_each_page_of_a_release_still_opens(release: str) -> None:
-    """A release's hints name only pages that it has. The first one has none."""
-    needs_history(release)
-    paths = git(ROOT, "ls-tree", "-r", "--name-only", release, "docs").split()
-    had = {path.removeprefix("docs/") for path in paths if path.endswith(".md")}
-    kept = {str(page.relative_to("docs")) for page in PAGES} | set(MOVED_PAGES)
-    assert sorted(had - kept) == [], "give each a line in rabbitry/moved_pages.py"
-
-
-@for_each(MOVED_PAGES)
-def test_a_moved_page_has_no_file_and_opens_its_successor(name: str) -> None:
-    assert Path("docs", name) not in PAGES
-    successor = ROOT / "docs" / MOVED_PAGES[name]
-    assert help_text.page(name) == help_text.page(f"docs/{name}") == successor
-
-
 def test_each_page_begins_with_a_title() -> None:
-    """A file that only leads to another page has none."""
     assert [str(page) for page in PAGES if not re.match(r"(<!--.*-->\s*)?# ", text(page))] == []
 
 
@@ -48,13 +24,7 @@ def test_help_finds_a_page_of_the_reference_by_its_name_and_prefers_a_guide() ->
     assert help_text.page("hosts.md") == ROOT / "docs/hosts.md"
 
 
-def test_help_offers_no_page_that_has_moved() -> None:
-    with pytest.raises(StackError) as refused:
-        help_text.page("watchng.md")
-    assert "watching.md" not in str(refused.value)
-
-
-def test_the_source_names_only_pages_that_have_not_moved() -> None:
+def test_the_source_names_only_pages_that_exist() -> None:
     sources = [
         path for path in files() if path.parts[0] not in ("docs", "tests") and str(path) not in FOREIGN
     ]

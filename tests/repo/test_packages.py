@@ -232,8 +232,8 @@ def test_hints_name_the_command_and_the_folder_is_found_from_below(site: Path, t
     assert elsewhere.stderr.endswith("hint: rabbitry init\n")
 
 
-def test_help_opens_a_page_by_its_earlier_name(site: Path, tmp_path: Path) -> None:
-    shown = rabbitry("help", "docs/watching.md", site=site, folder=tmp_path).stdout
+def test_help_opens_an_installed_page(site: Path, tmp_path: Path) -> None:
+    shown = rabbitry("help", "docs/alerts.md", site=site, folder=tmp_path).stdout
     assert shown.startswith("Get alerts\n===") and "(`rabbitry help reference/checks.md`)" in shown
 
 

@@ -89,8 +89,8 @@ def dead_letters(
     --all, -a: select all dead letters
     --app, -p: only this application's dead letters; in a project's folder, the default is that project
     --show, -s: print each message in full, with its error if that was recorded
-    --send, risky -n: send each message back to its queue; if it has expired, its expiry time is removed
-    --drop, risky -r: delete the messages, after confirmation
+    --send: send each message back to its queue; if it has expired, its expiry time is removed
+    --drop: delete the messages, after confirmation
     --yes, -y: do not ask for confirmation
     --json, -j: print the dead letters as JSON
     """

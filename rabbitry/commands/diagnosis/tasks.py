@@ -68,12 +68,12 @@ def tasks(
     --depth: how many of the oldest messages to search in each RabbitMQ queue; by default 5000.
       It also allows a search of classic queues with consumers, which can change the order of tasks
     --failed: list recent failures, grouped by task and exception; add a name to filter the list
-    --revoke, risky -r: make workers discard the tasks with these IDs instead of running them
-    --terminate, risky -t: with --revoke, also stop tasks that are running
-    --again, risky -g: resend these tasks, if their arguments are saved, or in a dead letter or a result.
+    --revoke: make workers discard the tasks with these IDs instead of running them
+    --terminate: with --revoke, also stop tasks that are running
+    --again: resend these tasks, if their arguments are saved, or in a dead letter or a result.
       With Redis as the broker, also the tasks that a killed worker has left, by ID or by queue. With
       --failed, resend the failed and killed tasks, which the workers have saved
-    --empty, risky -m: delete the messages of this queue, after confirmation
+    --empty: delete the messages of this queue, after confirmation
     --yes, -y: do not ask for confirmation
     --json, -j: print what was found as JSON
     """

@@ -34,9 +34,9 @@ def certificates(
 
     --json, -j: print the certificates as JSON
     --ca, -c: print the CA certificates that clients should trust, in PEM format
-    --renew, risky -r: replace all certificates now, and keep the running release; `up` renews those that
+    --renew: replace all certificates now, and keep the running release; `up` renews those that
       have less than six years left
-    --new-ca, risky -n: replace the CA; this takes three runs, so that clients keep working in between
+    --new-ca: replace the CA; this takes three runs, so that clients keep working in between
     """
     stack = current(environment)
     if stack.tls is None:

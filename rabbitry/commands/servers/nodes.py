@@ -43,9 +43,9 @@ def nodes(
     An interrupted change can be repeated. StackError when the user declines, and when the cluster needs the
     node.
 
-    --remove, risky -r: move this host's queues to the other brokers, and remove its broker from the cluster
-    --replace, risky -p: replace this host's lost RabbitMQ node with a new one
-    --recover, risky -c: let this host's RabbitMQ node continue alone, after most nodes were permanently lost
+    --remove: move this host's queues to the other brokers, and remove its broker from the cluster
+    --replace: replace this host's lost RabbitMQ node with a new one
+    --recover: let this host's RabbitMQ node continue alone, after most nodes were permanently lost
     --yes, -y: do not ask for confirmation
     --json, -j: print the nodes as JSON
     """

@@ -75,9 +75,9 @@ def rebuild(
     StackError when the user declines, when a check fails before anything was changed (all services are
     started again), or when no task runs afterwards.
 
-    --leave, risky -l: do not wait until the queues are empty; their messages stay in the old data
+    --leave: do not wait until the queues are empty; their messages stay in the old data
     --wait, -a: how many seconds to wait for the workers to empty the queues
-    --without-export, risky -w: skip the export of the definitions; use this if RabbitMQ no longer starts
+    --without-export: skip the export of the definitions; use this if RabbitMQ no longer starts
     --definitions, -d: import the definitions from this file, which an earlier run has exported
     --yes, -y: do not ask for confirmation
     """

@@ -18,7 +18,7 @@ def secrets(environment: Environment, name: str = "", *, fetch: bool = False, as
     """Print a secret or a table of all, or copy them from the hosts.
 
     --name, -n: the password's name; you can omit `--name` itself
-    --fetch, risky -f: copy the passwords from the hosts; use this after a colleague has changed them
+    --fetch: copy the passwords from the hosts; use this after a colleague has changed them
     --json, -j: print the list as JSON
     """
     if fetch:

@@ -58,8 +58,8 @@ def up(
     --check, -c: only show what would change
     --full, -f: run every step, even where nothing has changed
     --limit, -l: change only these hosts, separated by commas
-    --upgrade, risky -u: install newer packages of RabbitMQ and Redis, one host after another
-    --new-passwords, risky -n: replace all generated passwords
+    --upgrade: install newer packages of RabbitMQ and Redis, one host after another
+    --new-passwords: replace all generated passwords
     --watch, -w: run `dev` afterwards; with containers, mount your code and restart them when it changes
     --verbose, -v: print each Ansible task and each changed setting
     --servers-only: set up only RabbitMQ and Redis, so that you can start the workers yourself

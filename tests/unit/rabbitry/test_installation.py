@@ -17,7 +17,7 @@ TEXTS = {
     "sudo ./inv up": "sudo /home/me/.local/bin/rabbitry up",
     "less roles/redis/README.md": "less /site/roles/redis/README.md",
     "cp inventory/example.yml inventory/shop.yml": "cp /site/inventory/example.yml inventory/shop.yml",
-    "less docs/watching.md": "rabbitry help watching.md",
+    "less docs/alerts.md": "rabbitry help alerts.md",
     "less docs/mine.md": "less docs/mine.md",
     "/srv/rabbitry/./inv up": "/srv/rabbitry/./inv up",
     "$EDITOR /srv/inventory/example.yml": "$EDITOR /srv/inventory/example.yml",
