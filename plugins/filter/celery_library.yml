@@ -2,10 +2,7 @@
 DOCUMENTATION:
   name: celery_library
   author: The Rabbitry contributors
-  short_description: (Internal) The Python files of an application's `lib`, as `files` of the module `place`
-  description: |-
-    The Python files of an application's `lib`, as `files` of the module `place`.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+  short_description: The Python files of an application's `lib`, as `files` of the module `place`
+  description: The Python files of an application's `lib`, as `files` of the module `place`.
 EXAMPLES: |
   {{ home | rabbitry.stack.celery_library }}

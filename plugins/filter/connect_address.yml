@@ -2,12 +2,10 @@
 DOCUMENTATION:
   name: connect_address
   author: The Rabbitry contributors
-  short_description: (Internal) Return where a client on the same host reaches a server that listens on `bind`
+  short_description: Return where a client on the same host reaches a server that listens on `bind`
   description: |-
     Return where a client on the same host reaches a server that listens on `bind`.
 
     Of several addresses the first counts. One that stands for all interfaces becomes loopback.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ bind | rabbitry.stack.connect_address }}

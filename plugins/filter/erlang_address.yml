@@ -2,10 +2,7 @@
 DOCUMENTATION:
   name: erlang_address
   author: The Rabbitry contributors
-  short_description: (Internal) Return an IPv4 address as Erlang writes it, such as `{127,0,0,1}`
-  description: |-
-    Return an IPv4 address as Erlang writes it, such as `{127,0,0,1}`.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+  short_description: Return an IPv4 address as Erlang writes it, such as `{127,0,0,1}`
+  description: Return an IPv4 address as Erlang writes it, such as `{127,0,0,1}`.
 EXAMPLES: |
   {{ address | rabbitry.stack.erlang_address }}

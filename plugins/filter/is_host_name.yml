@@ -2,11 +2,7 @@
 DOCUMENTATION:
   name: is_host_name
   author: The Rabbitry contributors
-  short_description: (Internal) Return whether an address is a name that must be looked up, and neither an IP address
-    nor empty
-  description: |-
-    Return whether an address is a name that must be looked up, and neither an IP address nor empty.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+  short_description: Return whether an address is a name that must be looked up, and neither an IP address nor empty
+  description: Return whether an address is a name that must be looked up, and neither an IP address nor empty.
 EXAMPLES: |
   {{ address | rabbitry.stack.is_host_name }}

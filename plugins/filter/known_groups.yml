@@ -2,12 +2,10 @@
 DOCUMENTATION:
   name: known_groups
   author: The Rabbitry contributors
-  short_description: (Internal) Return a host pattern for the same hosts that names only existing `groups`
+  short_description: Return a host pattern for the same hosts that names only existing `groups`
   description: |-
     Return a host pattern for the same hosts that names only existing `groups`.
 
     A group of the run exists only when it has a host, and Ansible warns of each other name in a pattern.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ pattern | rabbitry.stack.known_groups(groups) }}

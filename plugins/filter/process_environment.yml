@@ -2,9 +2,9 @@
 DOCUMENTATION:
   name: process_environment
   author: The Rabbitry contributors
-  short_description: '(Internal) The environment for an application''s processes: its own `variables`, Rabbitry''s
-    defaults, and a PATH that begins with the virtual environment `venv`. `path` replaces the system''s PATH; `prefix`
-    is Homebrew''s'
+  short_description: 'The environment for an application''s processes: its own `variables`, Rabbitry''s defaults,
+    and a PATH that begins with the virtual environment `venv`. `path` replaces the system''s PATH; `prefix` is
+    Homebrew''s'
   description: |-
     The environment for an application's processes: its own `variables`, Rabbitry's defaults, and a PATH
     that begins with the virtual environment `venv`. `path` replaces the system's PATH; `prefix` is
@@ -12,7 +12,5 @@ DOCUMENTATION:
 
     The programs of the virtual environment `venv` are first on PATH. They are followed by the PATH among the
     `variables`, or else by `path`, or else by the system's, which on a Mac begins at Homebrew's `prefix`.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ variables | rabbitry.stack.process_environment(venv, prefix='', path='') }}

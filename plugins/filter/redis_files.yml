@@ -2,12 +2,10 @@
 DOCUMENTATION:
   name: redis_files
   author: The Rabbitry contributors
-  short_description: (Internal) Return the names of Redis's data as {snapshot, append_dir, append_file, all, unused}
+  short_description: Return the names of Redis's data as {snapshot, append_dir, append_file, all, unused}
   description: |-
     Return the names of Redis's data as {snapshot, append_dir, append_file, all, unused}.
 
     `unused` are those that only an earlier setting can have left, so that no data is lost with them.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ settings | rabbitry.stack.redis_files(persist) }}

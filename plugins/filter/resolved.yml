@@ -2,7 +2,7 @@
 DOCUMENTATION:
   name: resolved
   author: The Rabbitry contributors
-  short_description: (Internal) Return a list of entries, or a mapping of such lists, as a module takes it
+  short_description: Return a list of entries, or a mapping of such lists, as a module takes it
   description: |-
     Return a list of entries, or a mapping of such lists, as a module takes it.
 
@@ -12,7 +12,5 @@ DOCUMENTATION:
 
     Ansible evaluates a value when it is read. So nothing else is read of an entry that is left out, and
     it may use variables that do not exist.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ description | rabbitry.stack.resolved(render, paths=None) }}

@@ -2,11 +2,7 @@
 DOCUMENTATION:
   name: server_ports
   author: The Rabbitry contributors
-  short_description: (Internal) Return a server's ports as {plain, tls}; 0 is closed. With `tls_only`, `port` itself
-    has TLS
-  description: |-
-    Return a server's ports as {plain, tls}; 0 is closed. With `tls_only`, `port` itself has TLS.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+  short_description: Return a server's ports as {plain, tls}; 0 is closed. With `tls_only`, `port` itself has TLS
+  description: Return a server's ports as {plain, tls}; 0 is closed. With `tls_only`, `port` itself has TLS.
 EXAMPLES: |
   {{ port | rabbitry.stack.server_ports(tls_port, tls_only) }}

@@ -2,13 +2,11 @@
 DOCUMENTATION:
   name: shared_tag
   author: The Rabbitry contributors
-  short_description: (Internal) Return the tag with which a play runs whenever `--tags` (`run`) and `--skip-tags`
-    select any part
+  short_description: Return the tag with which a play runs whenever `--tags` (`run`) and `--skip-tags` select any
+    part
   description: |-
     Return the tag with which a play runs whenever `--tags` (`run`) and `--skip-tags` select any part.
 
     With `always` it would also run when a user's playbook that imports `site` selects something else.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ run | rabbitry.stack.shared_tag(skip) }}

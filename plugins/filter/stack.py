@@ -10,7 +10,6 @@ from ansible.errors import AnsibleFilterError
 from jinja2 import pass_context
 from jinja2.runtime import Context
 
-from ..module_utils.host.layout import stable_path
 from ..module_utils.packages import libraries
 from ..module_utils.rabbitmq import cluster, exported, objects
 from ..module_utils.releases import shell_environment
@@ -22,8 +21,7 @@ from ..plugin_utils import (
     role_entries,
     server_settings,
 )
-from ..plugin_utils.certificates import wiring
-from ..plugin_utils.inventory import environment, programs, variable_files
+from ..plugin_utils.inventory import environment, variable_files
 from ..plugin_utils.inventory.unasked import unasked
 from ..plugin_utils.plan import refit
 from ..plugin_utils.preflight.work_groups import known_groups, work_groups
@@ -31,10 +29,8 @@ from ..plugin_utils.schema import written
 from ..plugin_utils.stack import (
     absent_hosts,
     apps,
-    brokers,
     celery_programs,
     celery_settings,
-    celery_topology,
     celery_workers,
     cluster_nodes,
     description,
@@ -44,7 +40,6 @@ from ..plugin_utils.stack import (
     loader_variables,
     managed_addresses,
     prometheus,
-    rabbitmq_entries,
     rabbitmq_vendor,
     role_alone,
     urls,
@@ -55,30 +50,14 @@ FILTERS: dict[str, Callable[..., Any]] = {
     function.__name__: function
     for function in (
         absent_hosts.with_absent_hosts,
-        apps.apps,
-        apps.app_password_terms,
-        apps.app_secret_key_terms,
-        apps.app_secret_keys,
         apps.app_services,
-        apps.app_environment,
-        apps.app_vhosts,
-        apps.app_users,
-        apps.app_secrets,
         apps.app_logins,
-        apps.apps_topology,
-        apps.apps_consumer_timeout,
-        apps.apps_tcp_keepalive,
         backup_key.backup_recipient,
-        brokers.broker_kind,
         celery_settings.celery_settings,
-        celery_settings.celery_timeouts,
-        celery_topology.celery_topology,
         celery_programs.celery_program_services,
         celery_workers.celery_worker_services,
-        cluster_nodes.node_name,
         cluster_nodes.long_names,
         cluster_nodes.group_size,
-        cluster_nodes.own_first,
         controller_files.controller_files,
         description.stack_description,
         description.stack_hosts,
@@ -93,12 +72,8 @@ FILTERS: dict[str, Callable[..., Any]] = {
         library.celery_library,
         loader_variables.celery_app_variables,
         loader_variables.celery_loader_variables,
-        managed_addresses.managed_ca,
         managed_addresses.managed_server,
-        packed_modules.packed_modules,
         packed_modules.packed_program,
-        programs.app_programs,
-        programs.program_variables,
         prometheus.prometheus_files,
         rabbitmq_vendor.rabbitmq_vendor,
         refit.plan_differences,
@@ -113,27 +88,13 @@ FILTERS: dict[str, Callable[..., Any]] = {
         server_settings.server_ports,
         server_settings.with_port,
         server_settings.writable_in_unit,
-        stable_path,
         unasked,
-        wiring.certificate_files,
         known_groups,
         shared_tag,
         work_groups,
-        wiring.host_certificate,
-        wiring.trusted_certificates,
         urls.amqp_url,
-        urls.amqp_urls,
-        urls.redis_url,
-        urls.sentinel_url,
     )
 } | {
-    "broker_in_vhost": rabbitmq_entries.in_vhost,
-    "broker_typed_queues": rabbitmq_entries.typed_queues,
-    "broker_on_all": rabbitmq_entries.on_all,
-    "broker_password_terms": rabbitmq_entries.password_terms,
-    "broker_users": rabbitmq_entries.users,
-    "broker_secrets": rabbitmq_entries.secrets,
-    "broker_plugins": rabbitmq_entries.plugins,
     "celery_watched": celery_workers.watched,
     "definitions_document": objects.document,
     "layout": layout.host_layout,
@@ -141,7 +102,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "whole_export": exported.whole,
 }
 # These keep a value as it is spelled.
-SPELLING = ("environment_file", "environment_texts", "program_variables")
+SPELLING = ("environment_file", "environment_texts")
 
 
 def as_filter(name: str, function: Callable[..., Any]) -> Callable[..., Any]:

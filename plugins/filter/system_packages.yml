@@ -2,15 +2,12 @@
 DOCUMENTATION:
   name: system_packages
   author: The Rabbitry contributors
-  short_description: (Internal) Return what an application's system packages are called on a `family` of systems,
-    as in `os_family`
+  short_description: Return what an application's system packages are called on a `family` of systems, as in `os_family`
   description: |-
     Return what an application's system packages are called on a `family` of systems, as in `os_family`.
 
     Debian's names of common libraries are translated, and other names stay. A name that begins with `apt:`,
     `dnf:` or `brew:` is for that package manager alone, and is not translated. `release` is the
     system's major version.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ names | rabbitry.stack.system_packages(family='Debian', release='') }}

@@ -2,12 +2,10 @@
 DOCUMENTATION:
   name: work_groups
   author: The Rabbitry contributors
-  short_description: (Internal) Return the groups that say which plays have work on a host. `host` is preflight's
-    fact `rabbitry`, `plan` the host's plan, `groups` are its groups in the inventory, and `watch` is `stack_watch`
+  short_description: Return the groups that say which plays have work on a host. `host` is preflight's fact `rabbitry`,
+    `plan` the host's plan, `groups` are its groups in the inventory, and `watch` is `stack_watch`
   description: |-
     Return the groups that say which plays have work on a host. `host` is preflight's fact `rabbitry`,
     `plan` the host's plan, `groups` are its groups in the inventory, and `watch` is `stack_watch`.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
 EXAMPLES: |
   {{ host | rabbitry.stack.work_groups(plan, groups, watch) }}

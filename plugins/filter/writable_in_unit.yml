@@ -2,11 +2,7 @@
 DOCUMENTATION:
   name: writable_in_unit
   author: The Rabbitry contributors
-  short_description: (Internal) Return the lines that let a package's systemd unit write to `directory` and not
-    only to `usual`
-  description: |-
-    Return the lines that let a package's systemd unit write to `directory` and not only to `usual`.
-
-    Internal: only for the roles and playbooks of the collection. Any release may change or remove it.
+  short_description: Return the lines that let a package's systemd unit write to `directory` and not only to `usual`
+  description: Return the lines that let a package's systemd unit write to `directory` and not only to `usual`.
 EXAMPLES: |
   {{ directory | rabbitry.stack.writable_in_unit(usual) }}

@@ -17,13 +17,6 @@ options:
     default: true
 """
 
-EXAMPLES = r"""
-- name: Test the access to the host
-  rabbitry.stack.access:
-  become: true
-  register: access_result
-"""
-
 RETURN = r"""
 access:
   description:

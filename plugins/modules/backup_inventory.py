@@ -27,14 +27,6 @@ options:
     no_log: true
 """
 
-EXAMPLES = r"""
-- name: Keep the inventory for the daily backups
-  rabbitry.stack.backup_inventory:
-    directory: /var/lib/rabbitry/backup
-    content: "{{ inventory_file | rabbitry.stack.controller_files(groups, '.state/shop') }}"
-    recipient: "{{ vault_backup_key | rabbitry.stack.backup_recipient('rabbitry/shop') }}"
-"""
-
 RETURN = r"""
 hint:
   description: A command that helps to find the cause.

@@ -14,8 +14,6 @@ module: beat_history
 short_description: Read or restore when beat last sent each entry of its schedule
 description:
   - Runs the application's Python as beat's account, never as root.
-notes:
-  - "Internal: only for the roles and playbooks of the collection. Any release may change or remove it."
 options:
   home: {description: The application's directory., type: path, required: true}
   directory: {description: The directory of beat's schedule file., type: path, required: true}
@@ -29,14 +27,6 @@ options:
     elements: str
     default: []
 author: [Rabbitry (@rabbitry)]
-"""
-
-EXAMPLES = r"""
-- name: Read when each entry of the schedule was last sent
-  rabbitry.stack.beat_history:
-    home: /opt/rabbitry
-    directory: /var/lib/rabbitry/beat
-    user: celery
 """
 
 RETURN = r"""

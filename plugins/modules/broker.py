@@ -83,15 +83,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Wait until all durable queues are empty
-  rabbitry.stack.broker:
-    state: safe_to_stop
-    username: admin
-    definitions: "{{ declared }}"
-    drain: 300
-"""
-
 RETURN = r"""
 answers:
   description: Whether the broker answered; if not all objects are to be added.

@@ -57,16 +57,6 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Run the migrations of a new image
-  rabbitry.stack.container_commands:
-    file: compose/compose.yaml
-    env_file: compose/.env
-    project: rabbitry-local
-    releases: "{{ releases }}"
-    record: .state/local/compose/released.json
-"""
-
 RETURN = r"""
 applications:
   description: Applications whose commands ran, or would run in check mode.

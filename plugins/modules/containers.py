@@ -62,15 +62,6 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Start RabbitMQ and Redis
-  rabbitry.stack.containers:
-    file: compose/compose.yaml
-    env_file: compose/.env
-    project: rabbitry-local
-    names: [rabbitmq-server, redis-server]
-"""
-
 RETURN = r"""
 services:
   description: Services that changed, or would change in check mode.

@@ -23,20 +23,6 @@ options:
   live: {description: Whether containers mount the applications' code., type: bool, required: true}
 """
 
-EXAMPLES = r"""
-- name: Write the files for containers, as playbooks/tasks/container_files.yml does
-  rabbitry.stack.containment:
-    directory: "{{ stack_state_dir }}/compose"
-    project: rabbitry-local
-    servers: "{{ contents_servers }}"
-    programs: "{{ service_contained.files }}"
-    apps: "{{ contents_apps }}"
-    bind: 127.0.0.1
-    variables: "{{ rabbitry_plan.containers.variables }}"
-    dotenv: ""
-    live: false
-"""
-
 RETURN = r"""
 paths:
   description: The files that have changed, or would in check mode.

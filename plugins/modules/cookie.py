@@ -25,12 +25,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Refuse a node of another cluster
-  rabbitry.stack.cookie:
-    value: "{{ rabbitmq_cookie }}"
-"""
-
 RETURN = r"""
 members:
   description: Names of the nodes with data on the host.

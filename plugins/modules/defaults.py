@@ -11,16 +11,8 @@ description:
     in Ansible's inventory for the rest of the run. A variable that the host has already keeps its value.
   - An action plugin; it changes no host.
 author: [Rabbitry (@rabbitry)]
-notes:
-  - "Internal: only for the roles and playbooks of the collection. Any release may change or remove it."
 options:
   host: {description: Name of the host in the inventory., type: str, required: true}
-"""
-
-EXAMPLES = r"""
-- name: Give the first broker the defaults
-  rabbitry.stack.defaults:
-    host: "{{ groups.brokers | first }}"
 """
 
 RETURN = r""" # """

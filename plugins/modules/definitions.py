@@ -99,16 +99,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Declare a virtual host and an administrator
-  rabbitry.stack.definitions:
-    owner: rabbitmq
-    username: admin
-    definitions:
-      vhosts: [{name: app}]
-      users: [{name: admin, password: "{{ admin_password }}", tags: [administrator]}]
-"""
-
 RETURN = r"""
 changes:
   description: Objects that were changed, or would be in check mode.

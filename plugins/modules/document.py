@@ -21,15 +21,6 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Write the names of the hosts
-  rabbitry.stack.document:
-    directory: "{{ stack_state_dir }}"
-    documents:
-      hosts.json: "{{ ansible_play_hosts }}"
-  run_once: true
-"""
-
 RETURN = r"""
 paths:
   description: The files whose content has changed.

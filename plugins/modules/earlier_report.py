@@ -8,8 +8,6 @@ module: earlier_report
 short_description: Tell what the trial import has found in a release that is on the host
 description:
   - The action saves that report in the environment's state, so that the plan fits the release again.
-notes:
-  - "Internal: only for the roles and playbooks of the collection. Any release may change or remove it."
 options:
   home:
     description: The application's directory on the host.
@@ -24,14 +22,6 @@ options:
     type: dict
     required: true
 author: Rabbitry
-"""
-
-EXAMPLES = """
-- name: Take the settings of the earlier release
-  rabbitry.stack.earlier_report:
-    home: /opt/rabbitry
-    release: 3f0c1d2e4b5a6978
-    facts: {directory: .state/local, label: app}
 """
 
 RETURN = """

@@ -21,12 +21,6 @@ attributes:
     support: none
 """
 
-EXAMPLES = r"""
-- name: Read what Docker offers
-  rabbitry.stack.engine:
-  register: __engine
-"""
-
 RETURN = r"""
 engine:
   description:

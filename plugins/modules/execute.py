@@ -20,12 +20,5 @@ options:
     required: true
 """
 
-EXAMPLES = r"""
-- name: Run the command
-  rabbitry.stack.execute:
-    directory: "{{ stack_state_dir }}/command"
-  become: true
-"""
-
 RETURN = r"""
 """

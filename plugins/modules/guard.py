@@ -32,13 +32,6 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Refuse the stack of another environment
-  rabbitry.stack.guard:
-    env: "{{ stack_env }}"
-    directory: "{{ stack_state_dir }}"
-"""
-
 RETURN = r"""
 knows_more:
   description: Whether the host may know passwords or applications that O(directory) lacks.

@@ -26,12 +26,6 @@ options:
 author: Rabbitry
 """
 
-EXAMPLES = """
-- name: Learn from the hosts how their applications were set up
-  rabbitry.stack.installed_applications:
-    directory: .state/local
-"""
-
 RETURN = """
 applications:
   description: What was found of each application, by its name.

@@ -53,16 +53,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Declare a queue
-  rabbitry.stack.managed_objects:
-    hosts: [broker.example.org]
-    port: 5672
-    logins: [{vhost: shop, username: shop, password: "{{ shop_password }}"}]
-    definitions:
-      queues: [{vhost: shop, name: default}]
-"""
-
 RETURN = r"""
 changes: {description: Objects that were declared., type: list, elements: str, returned: success}
 removed: {description: Bindings that declared ones replaced., type: list, elements: str, returned: success}

@@ -56,17 +56,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Drain the node before a restart
-  rabbitry.stack.member:
-    state: leaving
-    nodes: [rabbit@queue1, rabbit@queue2, rabbit@queue3]
-    group_size: 3
-    url: http://127.0.0.1:15672
-    username: admin
-    password: "{{ admin_password }}"
-"""
-
 RETURN = r"""
 changes: {description: The changes that were made., type: list, elements: str, returned: success}
 """

@@ -17,11 +17,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Check the inventory
-  rabbitry.stack.model:
-"""
-
 RETURN = r"""
 faults:
   description: Everything that is wrong, each with C(message) and C(hint).

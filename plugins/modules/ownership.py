@@ -38,12 +38,6 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Restore owners and modes
-  rabbitry.stack.ownership:
-    backend_password: "{{ stack_redis_password }}"
-"""
-
 RETURN = r"""
 restored:
   description: What was corrected, as C({name, before, after}).

@@ -72,28 +72,6 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Install RabbitMQ in the background
-  rabbitry.stack.packages:
-    owner: rabbitmq
-    names: [rabbitmq-server]
-    mask: [rabbitmq-server.service, epmd.socket]
-    wait: false
-
-- name: Install a certain release from RabbitMQ's own repository
-  rabbitry.stack.packages:
-    owner: rabbitmq
-    names: [rabbitmq-server=4.2.10, erlang-base=27.3.4]
-    sources:
-      - path: /etc/apt/sources.list.d/rabbitmq.sources
-        content: "{{ lookup('ansible.builtin.template', 'rabbitmq.sources.j2') }}"
-
-- name: Wait until RabbitMQ is installed
-  rabbitry.stack.packages:
-    owner: rabbitmq
-    names: [rabbitmq-server]
-"""
-
 RETURN = r"""
 missing:
   description: Packages of O(names) that were not installed in the given version when the module started.

@@ -19,23 +19,6 @@ options:
   found: {description: Name of the variable that the first call has registered., type: str}
 """
 
-EXAMPLES = r"""
-- name: Read the passwords on the host
-  rabbitry.stack.passwords:
-    directory: "{{ stack_state_dir }}"
-    every: false
-    file: /var/lib/rabbitry/ledger/seal.passwords.json
-  register: passwords_there
-  no_log: true
-
-- name: Save the missing ones
-  rabbitry.stack.passwords:
-    directory: "{{ stack_state_dir }}"
-    every: false
-    found: passwords_there
-  run_once: true
-"""
-
 RETURN = r"""
 content:
   description: The content of O(file) in base64; empty on a host without that file.

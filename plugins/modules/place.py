@@ -168,23 +168,6 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Configure Redis
-  rabbitry.stack.place:
-    owner: redis
-    directories:
-      - {path: /etc/redis, mode: "2770", user: redis, group: redis}
-    files:
-      - path: /etc/redis/redis.conf
-        content: "{{ lookup('ansible.builtin.template', 'etc/redis/redis.conf.j2') }}"
-        mode: "0640"
-        user: redis
-        group: redis
-    absent: [/etc/redis/old.conf]
-    trees:
-      - {path: /var/lib/redis, user: redis, group: redis, directory_mode: "0750", file_mode: "0640"}
-"""
-
 RETURN = r"""
 paths:
   description: Changed paths, and changed accounts as C(user NAME) and C(group NAME).

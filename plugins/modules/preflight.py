@@ -62,12 +62,6 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Check before anything is changed
-  rabbitry.stack.preflight:
-    full: "{{ rabbitry_full | default(false) }}"
-"""
-
 RETURN = r"""
 faults:
   description: Everything that is wrong, each with C(message) and C(hint).

@@ -79,17 +79,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Make another Redis the master
-  rabbitry.stack.redis_member:
-    state: replaced
-    name: stack
-    nodes: [10.0.0.1, 10.0.0.2, 10.0.0.3]
-    address: 10.0.0.2
-    quorum: 2
-    password: "{{ redis_password }}"
-"""
-
 RETURN = r"""
 answers:
   description: Whether Redis accepts one of the passwords.

@@ -22,13 +22,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Let Redis save its data
-  rabbitry.stack.redis_save:
-    owner: redis
-    password: "{{ redis_password }}"
-"""
-
 RETURN = r"""
 saved:
   description: Addresses of the Redis servers that saved their data, or would in check mode.

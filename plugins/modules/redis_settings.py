@@ -71,15 +71,6 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-EXAMPLES = r"""
-- name: Change the running settings to the declared ones
-  rabbitry.stack.redis_settings:
-    owner: redis
-    service: redis-server
-    password: "{{ redis_password }}"
-    settings: "{{ lookup('ansible.builtin.template', 'etc/redis/redis.conf.j2') }}"
-"""
-
 RETURN = r"""
 changes: {description: Settings that were different., type: list, elements: str, returned: success}
 remarks: {description: A line with the reason for a restart., type: list, elements: str, returned: success}

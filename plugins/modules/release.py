@@ -171,15 +171,6 @@ options:
 author: Rabbitry
 """
 
-EXAMPLES = """
-- name: Install a release of the application
-  rabbitry.stack.release:
-    owner: celery_app
-    source: /home/me/shop
-    module: shop
-    user: celery
-"""
-
 RETURN = """
 remarks: {description: Lines that name what was removed., type: list, elements: str, returned: if it was due}
 path: {description: Directory of the release., type: str, returned: always}

@@ -49,20 +49,6 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Plan the removal
-  rabbitry.stack.retire:
-  check_mode: true
-  register: plan
-
-- name: Remove the stack
-  rabbitry.stack.retire:
-
-- name: Remove the workers of an application
-  rabbitry.stack.retire:
-    owners: [celery_worker-shop]
-"""
-
 RETURN = r"""
 removed:
   description: What was removed, in this order, as C({kind, name}).

@@ -105,16 +105,6 @@ options:
 author: Rabbitry
 """
 
-EXAMPLES = """
-- name: Switch to another release
-  rabbitry.stack.rollout:
-    owner: celery_app
-    release: 3f0c1d2e4b5a6978
-    venv: 9a8b7c6d5e4f3021
-    module: shop
-    user: celery
-"""
-
 RETURN = """
 remarks: {description: Lines that name what was removed., type: list, elements: str, returned: success}
 release: {description: The release that is in use., type: str, returned: success}

@@ -74,17 +74,6 @@ attributes:
     support: full
 """
 
-EXAMPLES = r"""
-- name: Remove the seal at the beginning of a run
-  rabbitry.stack.seal:
-    state: absent
-
-- name: Seal the host at the end of a run
-  rabbitry.stack.seal:
-    env: local
-    digest: "{{ stack_digest }}"
-"""
-
 RETURN = r"""
 digest:
   description: Digest of the former seal, even if it was removed already; empty when there was none.

@@ -82,16 +82,6 @@ options:
     no_log: true
 """
 
-EXAMPLES = r"""
-- name: Fetch the application
-  rabbitry.stack.source:
-    source: git+https://git.example.org/shop.git@v1.4.2
-    sample: /srv/sample
-    module: shop
-    set: "5.7"
-    cache: /root/.cache/rabbitry
-"""
-
 RETURN = r"""
 root:
   description: Directory on the controller whose files become the release; empty when there is none.

@@ -19,13 +19,6 @@ options:
     default: false
 """
 
-EXAMPLES = r"""
-- name: Compare clocks and RabbitMQ releases
-  rabbitry.stack.together:
-    hosts: "{{ ansible_play_hosts }}"
-  run_once: true
-"""
-
 RETURN = r"""
 faults:
   description: What is wrong, each with C(message) and C(hint).

@@ -114,13 +114,6 @@ options:
 author: Rabbitry
 """
 
-EXAMPLES = """
-- name: Build the environment
-  rabbitry.stack.venv:
-    owner: celery_app
-    lock: "{{ lookup('ansible.builtin.file', 'locks/5.7.txt') }}"
-"""
-
 RETURN = """
 path:
   description: Directory of the environment.

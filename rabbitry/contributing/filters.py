@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import importlib
 import inspect
-import re
 import sys
 import textwrap
 from collections.abc import Callable
@@ -15,42 +14,19 @@ import yaml
 
 FOLDER = "plugins/filter"
 MODULE = "ansible_collections.rabbitry.stack.plugins.filter.stack"
-USERS = ("docs", "inventory/group_vars/all", "playbooks", "plugins/plugin_utils", "roles", "troubleshooting")
-TEMPLATES = (".yml", ".j2", ".md")
-DEPRECATED = (
-    "Deprecated: no role or playbook of the collection uses this filter. It stays for those of users."
-)
-INTERNAL = (
-    "Internal: only for the roles and playbooks of the collection. Any release may change or remove it."
-)
 
 
 def pages(root: Path) -> dict[Path, str]:
     """Return the `ansible-doc` file of every filter of the collection, as {path: text}."""
     sys.path.append(str(root / ".ansible/collections"))
     filters = importlib.import_module(MODULE).FILTERS
-    in_use = names_in_use(root)
-    public = yaml.safe_load((root / "meta/public.yml").read_text("utf-8"))["filters"]
-    return {
-        root / FOLDER / f"{name}.yml": page(name, function, is_used=name in in_use, is_public=name in public)
-        for name, function in filters.items()
-    }
+    return {root / FOLDER / f"{name}.yml": page(name, function) for name, function in filters.items()}
 
 
-def names_in_use(root: Path) -> set[str]:
-    """Return each NAME that the collection's templates and pages use as `rabbitry.stack.NAME`."""
-    paths = (path for folder in USERS for path in (root / folder).rglob("*") if path.suffix in TEMPLATES)
-    return {name for path in paths for name in re.findall(r"rabbitry\.stack\.(\w+)", path.read_text("utf-8"))}
-
-
-def page(name: str, function: Callable[..., Any], *, is_used: bool = True, is_public: bool = True) -> str:
+def page(name: str, function: Callable[..., Any]) -> str:
     """The documentation of one filter: the function's docstring, and how it is called."""
     text = inspect.getdoc(function) or ""
     opening = " ".join(text.partition("\n\n")[0].split())
-    if not is_public:
-        opening, text = f"(Internal) {opening}", f"{text}\n\n{INTERNAL}"
-    elif not is_used and not text.startswith("Deprecated"):
-        opening, text = f"(Deprecated) {opening}", f"{text}\n\n{DEPRECATED}"
     document = {
         "DOCUMENTATION": {
             "name": name,

@@ -1,7 +1,8 @@
-"""What users of each release stored is whole in today's: `git pull`, `up`, and nothing is lost."""
+"""`git pull` and `up` lose nothing, from one release of each stored format and from the last release."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, ClassVar
@@ -9,7 +10,6 @@ from typing import Any, ClassVar
 import pytest
 
 from tests.support import application
-from tests.support.released import json_keys
 from tests.support.released.stack import ENCRYPTED, KEY, STOPPED, Stack
 from tests.support.released.version import RELEASES, pull_today
 
@@ -46,9 +46,10 @@ class Steps:
     commit: ClassVar[str]
     restarted: ClassVar[dict[str, str]]
 
-    @pytest.mark.parametrize("verb", json_keys.WITH_A_FAULT)
-    def test_commands_answer_before_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:
-        assert json_keys.missing(self.commit, verb, json_keys.ask(upgraded.stack, verb)) == []
+    @pytest.mark.parametrize("verb", ["describe", "topology --plan", "status", "doctor"])
+    def test_commands_answer_before_up(self, upgraded: Upgraded, verb: str) -> None:
+        """A worker is stopped, so the exit code may be 1."""
+        assert json.loads(upgraded.stack.inv(*verb.split(), "--json", check=False).out)["schema"]
 
     def test_up_restarts_nothing_without_a_reason(self, upgraded: Upgraded) -> None:
         upgraded.stack.inv("up")
@@ -67,12 +68,7 @@ class Steps:
     def test_the_stack_works(self, upgraded: Upgraded) -> None:
         upgraded.stack.inv("status")
         assert "no problem found" in upgraded.stack.inv("doctor").out
-
-    @pytest.mark.parametrize("verb", json_keys.WITHOUT_A_FAULT)
-    def test_commands_answer_after_up_with_every_released_key(self, upgraded: Upgraded, verb: str) -> None:
-        answer = json_keys.ask(upgraded.stack, verb)
-        assert json_keys.missing(self.commit, verb, answer) == []
-        assert answer["kept"], answer
+        assert json.loads(upgraded.stack.inv("smoke", "--json").out)["kept"]
 
     @pytest.mark.parametrize(
         "words",
@@ -105,49 +101,23 @@ class Steps:
 CLIENTS = ("stack-worker-math", "stack-beat", "stack-flower")
 
 
-class TestFirstRelease(Steps):
+class TestFormat1(Steps):
     commit = RELEASES[0]
     restarted = dict.fromkeys(CLIENTS, "its environment, which it reads at its start, names the queues now")
 
 
-class TestRelease100(Steps):
-    commit = RELEASES[1]
-    restarted = dict.fromkeys(CLIENTS, "the patches of Celery, which it loads at its start, are in one file")
-
-
 @pytest.mark.long
-class TestRelease120(Steps):
-    commit = RELEASES[2]
+class TestFormat2(Steps):
+    commit = RELEASES[1]
     restarted = dict.fromkeys(CLIENTS, "the patches of Celery, which it loads at its start, have changed")
 
 
 @pytest.mark.long
-class TestRelease130(Steps):
-    commit = RELEASES[3]
-    restarted = TestRelease120.restarted
-
-
-@pytest.mark.long
-class TestRelease140(Steps):
-    commit = RELEASES[4]
+class TestFormat3(Steps):
+    commit = RELEASES[2]
     restarted = dict.fromkeys(CLIENTS, "the library that counts each message, which it loads, has changed")
 
 
-@pytest.mark.long
-class TestRelease150(Steps):
-    commit = RELEASES[5]
-    restarted = TestRelease140.restarted
-
-
-@pytest.mark.long
-class TestRelease160(Steps):
-    commit = RELEASES[6]
-    restarted = dict.fromkeys(
-        CLIENTS, "its unit lifts the journal's limit, and a patch of Celery has changed"
-    )
-
-
-@pytest.mark.long
-class TestRelease170(Steps):
-    commit = RELEASES[7]
+class TestLastRelease(Steps):
+    commit = RELEASES[-1]
     restarted: ClassVar[dict[str, str]] = {}

@@ -13,16 +13,15 @@ from pathlib import Path
 import yaml
 
 ROOT = Path(__file__).resolve().parents[2]
-# Release 1.0.0 had these in wiring.yml.
 DOCUMENTS = {
     "stack.json": (
-        "wiring_description if wiring_description is defined else rabbitry_plan.described_stack"
+        "rabbitry_plan.described_stack"
         " | rabbitry.stack.stack_description(rabbitry_plan.apps, groups | rabbitry.stack.stack_hosts"
         " | map('extract', hostvars, ['rabbitry_plan', 'described_host']) | list)"
     ),
-    "secrets.json": "wiring_secrets | default(rabbitry_plan.accounts.secrets)",
-    "in-use.json": "wiring_used | default(rabbitry_plan.accounts.in_use)",
-    "compose": "wiring_variables | default(rabbitry_plan.containers.variables)",
+    "secrets.json": "rabbitry_plan.accounts.secrets",
+    "in-use.json": "rabbitry_plan.accounts.in_use",
+    "compose": "rabbitry_plan.containers.variables",
 }
 
 
@@ -54,12 +53,9 @@ def main(inventory_file: str, facts_file: str) -> None:
     for host in inventory.get_hosts():
         manager.set_host_facts(host.name, json.loads(Path(facts_file).read_text()))
         given = manager.get_vars(host=host)
-        if "wiring_apps" in given:
-            kept = {name: resolve(host, name) for name in ("wiring_apps", "wiring_topology")}
-        else:
-            found = gather.planned(gather.resolver_of(Templar(loader), given), makes_keys=True)
-            assert not (found.faults or found.failures), found.faults or found.failures
-            kept = {"rabbitry_plan": found.plan, "wiring_apps": found.plan["apps"]}
+        found = gather.planned(gather.resolver_of(Templar(loader), given), makes_keys=True)
+        assert not (found.faults or found.failures), found.faults or found.failures
+        kept = {"rabbitry_plan": found.plan, "wiring_apps": found.plan["apps"]}
         manager.set_nonpersistent_facts(host.name, kept)
 
     result = {}

@@ -39,7 +39,7 @@ def test_options_are_those_of_the_documentation(name: str) -> None:
     module = importlib.import_module(f"{MODULES}.{name}")
     documented = yaml.safe_load(module.DOCUMENTATION)
     assert documented["module"] == name and documented["short_description"]
-    yaml.safe_load(module.EXAMPLES), yaml.safe_load(module.RETURN)
+    yaml.safe_load(getattr(module, "EXAMPLES", "")), yaml.safe_load(module.RETURN)
     if not hasattr(module, "main"):
         return  # an action does it all
     with patch.object(AnsibleModule, "__init__", side_effect=Asked) as asked, pytest.raises(Asked):
@@ -60,7 +60,6 @@ def test_options_are_those_of_the_documentation(name: str) -> None:
     [
         ("broker", "state", "STATES"),
         ("redis_member", "state", "STATES"),
-        ("evidence", "collector", "COLLECTORS"),
     ],
 )
 def test_each_choice_has_its_function(name: str, option: str, table: str) -> None:

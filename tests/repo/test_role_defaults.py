@@ -24,11 +24,8 @@ NAMED = ("celery_app_source", "celery_app_module", "celery_app_broker_url", "cel
 @pytest.fixture(scope="module")
 def of_up(tmp_path_factory: pytest.TempPathFactory) -> dict[str, object]:
     """The roles' variables under `up`, for an inventory that names only the application."""
-    with pytest.MonkeyPatch.context() as patch:
-        variables = "{stack_app_source: 'existing:/srv/shop', stack_app_module: shop}"
-        patch.setitem(inventories.CASES, "plain", (inventories.LOCAL, variables))
-        folder = tmp_path_factory.mktemp("up")
-        return inventories.given(folder, "plain", released=False, defaults="celery")["localhost/app"]
+    variables = "{stack_app_source: 'existing:/srv/shop', stack_app_module: shop}"
+    return inventories.given(tmp_path_factory.mktemp("up"), variables)
 
 
 def described(folder: Path, variables: dict[str, object]) -> dict[str, object]:
@@ -62,13 +59,22 @@ def test_the_application_and_its_services_are_the_same(of_up: dict[str, object],
     assert described(tmp_path, alone) == described(tmp_path, given)
 
 
-def test_a_workers_further_options_reach_its_service_under_up(tmp_path: Path, monkeypatch) -> None:
+def test_a_workers_further_options_reach_its_service_under_up(tmp_path: Path) -> None:
     worker = {"name": "a", "arguments": ["-O", "fair"], "unit_options": {"Service": ["CPUQuota=150%"]}}
     variables = json.dumps({"stack_workers": [worker]})
-    monkeypatch.setitem(inventories.CASES, "further", (inventories.LOCAL, variables))
-    given = inventories.given(tmp_path, "further", released=False, defaults="celery")["localhost/app"]
+    given = inventories.given(tmp_path, variables)
     service = described(tmp_path, given)["services"][0]
     assert (service["command"][-2:], service["unit_options"]) == (worker["arguments"], worker["unit_options"])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("variables", "limit"), [("{stack_celery_set: '5.7'}", 0), ("{stack_longest_task: 300}", 300)]
+)
+def test_only_a_number_of_the_inventory_limits_the_tasks_of_a_new_stack(variables, limit, tmp_path):
+    roles = inventories.given(tmp_path, variables)
+    assert (roles["celery_worker_longest_task"], roles["celery_worker_time_limit"]) == (300, limit)
+    assert roles["celery_app_defaults"]["queue_type"] == ""
 
 
 # Where a plain value of defaults/main.yml is not what `up` gives, by the reason.

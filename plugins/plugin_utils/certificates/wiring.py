@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Any
 
 FILES = ("certificate", "key", "ca")
 
@@ -55,20 +54,3 @@ def trusted_certificates(secrets: str, source: Mapping[str, str] | None = None, 
     from . import store
 
     return store.of(secrets).trusted(make)
-
-
-def certificate_files(
-    certificate: Mapping[str, str], path: str, user: str, group: str
-) -> list[dict[str, Any]]:
-    """Return the arguments with which the module `place` writes a certificate's files on a host: PATH.crt,
-    PATH-ca.crt, and PATH.key, which only `user` can read.
-
-    The key comes first: a server that reads the files meanwhile keeps what it has. [] without a certificate.
-    """
-    if not certificate:
-        return []
-    return [
-        {"path": f"{path}.key", "content": certificate["key"], "mode": "0400", "user": user, "group": group},
-        {"path": f"{path}.crt", "content": certificate["certificate"], "mode": "0644"},
-        {"path": f"{path}-ca.crt", "content": certificate["ca"], "mode": "0644"},
-    ]

@@ -92,7 +92,7 @@ class Stack:
 
     def fill(self) -> None:
         """Leave data in the broker and in Redis, and make a backup below the state and one with a key."""
-        # `status` has the keys of a task's outcomes only after one of the application's own has run.
+        # This leaves a record of outcomes in Redis.
         assert application.result(self.host, application.send(self.host, "sample.tasks.version")) == 2
         self.kept.fill()
         self.host.write(KEY, "a key of the user's\n", "0600")

@@ -9,8 +9,8 @@ from tests.support import repository
 from tests.support.checkout import CLONE, COMMIT, ORIGIN, Checkout
 from tests.support.hosts import Host
 
-RELEASES = ("d9e2aa8", "8e389a4b", "e0bcbb60", "3e815b14", "ae81309a", "07358207", "b126a127", "324b7b4f")
-"""What these versions stored, every later one opens: docs/stored-data.md."""
+RELEASES = ("d9e2aa8", "e0bcbb60", "ae81309a", "b0148c28")
+"""One release of each stored format of docs/stored-data.md, and then the last release."""
 
 
 def clone_released(host: Host, commit: str) -> Checkout:

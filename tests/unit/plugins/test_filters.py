@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.filter.stack import FILTERS
 
-from tests.support.repository import ROOT, load
+from tests.support.repository import ROOT
 
 
 @pytest.mark.ci
@@ -30,23 +30,3 @@ def test_ansible_explains_each_filter() -> None:
 
 def test_no_text_is_about_a_filter_that_is_gone() -> None:
     assert {path.stem for path in (ROOT / "plugins/filter").glob("*.yml")} == FILTERS.keys()
-
-
-def test_only_filters_that_nothing_of_ours_uses_are_deprecated() -> None:
-    pages = {name: (ROOT / f"plugins/filter/{name}.yml").read_text() for name in ("app_users", "app_logins")}
-    assert ["Deprecated" in page for page in pages.values()] == [True, False]
-
-
-def test_each_deprecated_filter_is_deprecated_for_ansible() -> None:
-    pages = {name for name in FILTERS if "Deprecated" in (ROOT / f"plugins/filter/{name}.yml").read_text()}
-    assert load("meta/runtime.yml")["plugin_routing"]["filter"].keys() == pages
-
-
-@pytest.mark.ci
-def test_ansible_runs_a_deprecated_filter_and_warns_of_that_one_alone(tmp_path: Path) -> None:
-    text = "{{ [] | rabbitry.stack.app_vhosts }} {{ ['redis'] | rabbitry.stack.shared_tag([]) }}"
-    command = [Path(sys.executable).with_name("ansible"), "localhost", "-m", "debug", "-a", f'msg="{text}"']
-    environment = {**os.environ, "ANSIBLE_COLLECTIONS_PATH": str(ROOT / ".ansible/collections")}
-    done = subprocess.run(command, env=environment, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert "[] redis" in done.stdout, done.stdout + done.stderr
-    assert done.stderr.count("[DEPRECATION WARNING]") == 1 and "app_vhosts" in done.stderr, done.stderr

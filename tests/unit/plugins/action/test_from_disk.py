@@ -18,7 +18,6 @@ from tests.support.repository import ROOT, load
 pytestmark = pytest.mark.ci
 
 SECRET = "not-for-the-log-7Qx"
-OLD_CALLBACKS = "rabbitry.stack.local_modules, rabbitry.stack.packed_modules, rabbitry.stack.templates"
 # Ansible says this at -vvv for each module that it packs.
 PACKED = "Using module file"
 
@@ -84,11 +83,11 @@ def test_the_result_is_that_of_the_packed_module(tmp_path: Path) -> None:
 
 
 def test_a_secret_is_neither_in_a_command_nor_in_the_output(tmp_path: Path) -> None:
-    # The module's refusal names the collector, which is the secret here.
-    arguments = {"collector": SECRET, "stack": {}, "secrets": {"app": SECRET}, "host": "h"}
-    task = {"rabbitry.stack.evidence": arguments, "ignore_errors": True, "register": "two"}
+    # The module's refusal names the state, which is the secret here.
+    arguments = {"state": SECRET, "password": SECRET, "name": "a", "nodes": [], "address": "a", "quorum": 1}
+    task = {"rabbitry.stack.redis_member": arguments, "ignore_errors": True, "register": "two"}
     output, results = play(tmp_path, [task])
-    assert results["two"]["failed"] and "value of collector must be one of" in output
+    assert results["two"]["failed"] and "value of state must be one of" in output
     # Ansible shows the lines of the playbook around a task that failed.
     shown = [line for line in output.splitlines() if SECRET in line and not line.strip()[:1].isdigit()]
     assert PACKED not in output and shown == []
@@ -128,14 +127,6 @@ def test_environment_and_async_keep_their_meaning(tmp_path: Path) -> None:
     _, results = play(tmp_path, [now, {**later, "register": "two"}])
     assert set(seen.read_text().splitlines()) == {"it's now", "later"}
     assert results["two"]["finished"] and results["two"]["ansible_job_id"]
-
-
-def test_a_configuration_with_the_callbacks_of_earlier_releases_runs(tmp_path: Path) -> None:
-    enabled = f"rabbitry.stack.events, {OLD_CALLBACKS}"
-    output, results = play(
-        tmp_path, [place(tmp_path / "a", register="one")], ANSIBLE_CALLBACKS_ENABLED=enabled
-    )
-    assert results["one"]["changed"] and "WARNING" not in output
 
 
 @pytest.mark.parametrize(
