@@ -19,6 +19,8 @@ from .workers import SUCCEEDED, Runs
 LEAST_OVERDUE, TIMES_OVERDUE = SHARE_OF_RUNS
 # Below this chance the old workers' latest runs show an outage.
 OUTAGE = 0.002
+# So many successes of old workers, in the place of failures, speak against an outage.
+LEAST_OLD_RUNS = 5
 # Seconds for which what old workers have met says something about the present.
 RECENT = 600
 # A task is slower if three quarters of at least so many runs take so many times as long, and seconds more.
@@ -27,15 +29,14 @@ LEAST_TIMED, TIMES_SLOWER, LEAST_DELAY = 3, 3, 0.02
 
 @dataclass(frozen=True)
 class Baseline:
-    """A task's history, with which its runs under a new release are compared: its `usual` counts, its counts
-    in recent short periods (`lately`), and its all-time run times (`total`).
+    """A task's history, with which its runs under a new release are compared: its `usual` counts, and its
+    all-time run times (`total`).
 
-    The shortest period is the first. `young` are its runs on each old worker, of which the first ones matter:
-    a young process differs from an old one, as when it loads a model or opens connections.
+    `young` are its runs on each old worker, of which the first ones matter: a young process differs from an
+    old one, as when it loads a model or opens connections.
     """
 
     usual: Counts = field(default_factory=Counts)
-    lately: Sequence[Counts] = ()
     total: Total | None = None
     young: Sequence[Runs] = ()
 
@@ -99,33 +100,18 @@ class Baseline:
         late = runs.running_for(max(1, 4 * (self.usual.mean_run or 0)))
         return runs.succeeded < LEAST_TIMED or late >= LEAST_RISE * runs.begun
 
-    def has_failed_lately(self, now: Share, with_retries: bool) -> bool:
-        """Whether the task recently had an unusual failure rate under the old release that was nearly as high
-        as the share `now`, or higher. `with_retries` counts retries as failures.
+    def fails_too(self, old: Runs, new: Runs) -> bool:
+        """Whether an outage explains the failures among the `new` runs: the `old` workers' latest runs, even
+        a few, still fail unusually often, with the same exception, and at least half as often.
         """
-        periods = (share_of(counts, with_retries) for counts in self.lately)
-        return any(now.part - period.part < LEAST_RISE and self.is_outage(period) for period in periods)
-
-    @cached_property
-    def had_outage(self) -> bool:
-        """Whether the task has failed more than is usual in the last minutes, under the old release."""
-        return any(self.is_outage(share_of(counts, with_retries=True)) for counts in self.lately[:1])
-
-    def is_outage(self, share: Share) -> bool:
-        """Whether `share`, the failed or retried runs of old workers, is clearly above the task's
-        usual rate.
-        """
-        usual = share_of(self.usual, with_retries=True)
-        return share.part - usual.part >= LEAST_RISE and chance(usual, share) < OUTAGE
-
-    def ends_in_outage(self, old: Runs) -> bool:
-        """Whether the latest of the `old` workers' runs, even a few, failed clearly more often than
-        is usual.
-        """
-        bad = 0
+        usual, now = share_of(self.usual, with_retries=True), self.failures(new)[1].part
+        exception, bad, is_same = new.exception, 0, False
         for count, run in enumerate(sorted(old.latest, reverse=True)[: 2 * LATEST], 1):
             bad += run.outcome != SUCCEEDED
-            if run.outcome != SUCCEEDED and self.is_outage(Share(bad, count)):
+            is_same |= run.outcome != SUCCEEDED and exception in (run.exception, None)
+            if not bad and count * now >= LEAST_OLD_RUNS:
+                break
+            if is_same and bad / count >= now / 2 and chance(usual, Share(bad, count)) < OUTAGE:
                 return True
         return False
 

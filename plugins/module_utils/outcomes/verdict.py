@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
-from .baseline import Baseline, share_of
+from .baseline import LEAST_OLD_RUNS, Baseline, share_of
 from .compare import LEAST_FAILURES, LEAST_RISE
 from .counts import Counts
 from .sequential import Share, chance, is_clear
@@ -25,8 +25,6 @@ QUIET, WATCH, WATCH_IN_DOUBT, LONGEST = 3.0, 10.0, 60.0, 120.0
 ENOUGH = 20
 # Seconds in which each busy worker writes its counts, and for which old workers' runs are awaited.
 WRITTEN, WAIT_FOR_OLD = 2.0, 30.0
-# So many successes of old workers speak against an outage.
-LEAST_OLD_RUNS = 5
 NO_BASELINE, NO_RUNS = Baseline(), Runs()
 
 
@@ -44,7 +42,7 @@ class Look:
     old_gone: Sequence[Mapping[str, Runs]] = ()
     """The old workers that have stopped in the last minutes."""
     old_counts: Mapping[str, Counts] = field(default_factory=dict)
-    """The old release's counters, which workers of Rabbitry 1.1.0 write too."""
+    """The old release's counters."""
 
     @cached_property
     def old(self) -> dict[str, Runs]:
@@ -81,11 +79,11 @@ class Worse:
 @dataclass
 class Suspicion:
     """A rise in a task's bad runs that awaits confirmation. `raised` is the poll at which it became
-    significant, and `old_were_well` the poll that showed that the old workers had done well since.
+    significant, and `second` the poll from which the runs must fail again.
     """
 
     raised: Look
-    old_were_well: Look | None = None
+    second: Look | None = None
     is_refuted: bool = False
 
 
@@ -95,18 +93,20 @@ class Verdict:
 
     A rise that is clear against the past is enough where no old worker runs the task. Else the old workers
     must do well after it, and after that the new worker's runs must fail again: an outage that covers both
-    rises covers the old workers' runs between them.
+    rises covers the old workers' runs between them. An exception that the task has had before may come in
+    bursts, so it too must come again, after WATCH seconds.
     """
 
     def __init__(self, baselines: Mapping[str, Baseline], wanted: Mapping[str, int], rate: float) -> None:
         self.baselines, self.wanted, self.rate = baselines, wanted, rate
         self.is_over = False
         self.outages: set[str] = set()
-        """The tasks that are not judged, because old workers have the same trouble."""
+        """The tasks that were not judged at the last look, because old workers have the same trouble."""
+        self.hang_too: set[str] = set()
+        """The tasks that hang on the old workers too."""
         self.doubts: list[Worse] = []
         """What looked worse at the last look, but not clearly."""
         self._first: Look | None = None
-        self._hung_on_old: set[str] = set()
         self._suspicions: dict[tuple[str, str, bool], Suspicion] = {}
 
     def judge(self, look: Look) -> list[Worse]:
@@ -115,28 +115,20 @@ class Verdict:
         """
         self._first = self._first or look
         # The old workers' runs may end before those of the new one, which began later, are overdue.
-        self._hung_on_old |= {
+        self.hang_too |= {
             task
-            for task, runs in look.own.items()
+            for task, runs in look.new.items()
             if runs.running_for(1) and self.baseline(task).hangs_too(look.old.get(task, NO_RUNS))
         }
-        rises = list(self._rises(look.own, True))
+        self.outages = set()
+        rises = list(self._rises(look.own, True, look))
         # With few tasks for each of many workers, only all of them together have enough runs.
-        if look.peers:
-            calm = {task: runs for task, runs in look.new.items() if not self.baseline(task).had_outage}
-            rises += self._rises(calm, False)
-        for rise in rises:
-            self.outages |= {task for task in rise.tasks if self._is_outage(task, rise.kind, look)}
-        rises = [rise for rise in rises if self.outages.isdisjoint(rise.tasks)]
+        rises += self._rises(look.new, False, look) if look.peers else ()
+        self._suspicions = {key: one for key, one in self._suspicions.items() if key[1] not in self.outages}
         worse = [rise for rise in rises if self._is_confirmed(rise, look)]
         self.doubts = [rise for rise in rises if self._is_in_doubt(rise)]
         self.is_over = look.seconds >= self._patience(look)
         return sorted(worse, key=lambda rise: (not rise.is_own, not rise.name, -rise.now.bad, rise.name))
-
-    @property
-    def excused(self) -> set[str]:
-        """The tasks that fail or hang on the old workers too."""
-        return self.outages | self._hung_on_old
 
     def slowdowns(self, look: Look) -> dict[str, tuple[float, float]]:
         """The tasks that are clearly slower on the new worker in the poll `look`, as {task: (seconds before,
@@ -155,19 +147,20 @@ class Verdict:
         baseline = self.baseline(task)
         return baseline.failures(runs) if kind == FAILING else baseline.overdue(runs)
 
-    def _rises(self, tasks: Mapping[str, Runs], is_own: bool) -> Iterator[Worse]:
+    def _rises(self, tasks: Mapping[str, Runs], is_own: bool, look: Look) -> Iterator[Worse]:
         """Yield a Worse for each of `tasks` whose share of failing or overdue runs has risen much, and for
         the usually healthy tasks together. `is_own` says that the runs are this worker's, not all new
-        workers'.
+        workers'. A task with the same trouble on the old workers is added to `outages` instead.
         """
         for kind in (FAILING, OVERDUE):
-            shares = {
-                task: self._shares(kind, task, runs)
-                for task, runs in tasks.items()
-                if task not in self.outages
-            }
-            for task, (before, now) in shares.items():
-                if now.part - before.part >= LEAST_RISE:
+            shares = {task: self._shares(kind, task, runs) for task, runs in tasks.items()}
+            for task, (before, now) in list(shares.items()):
+                if now.part - before.part < LEAST_RISE:
+                    continue
+                if self._is_outage(task, kind, tasks[task], look):
+                    self.outages.add(task)
+                    del shares[task]
+                else:
                     yield Worse(kind, (task,), before, now, is_own, task)
             # Many rare tasks may each have failed once, and each slot may hang in another task.
             sound = [task for task in shares if self.baseline(task).is_sound]
@@ -176,25 +169,9 @@ class Verdict:
                 if now.part >= 0.5:
                     yield Worse(kind, bad, before, now, is_own)
 
-    def _is_outage(self, task: str, kind: str, look: Look) -> bool:
-        """Whether a task's failing or overdue runs (as `kind` says) are not the new release's fault, because
-        the old workers have the same trouble in the poll `look`, or had it when they stopped.
-        """
-        baseline, old, runs = self.baseline(task), look.old.get(task, NO_RUNS), look.new[task]
-        if not baseline.usual.ended:
-            return False
-        if kind == OVERDUE and (task in self._hung_on_old or baseline.had_outage or baseline.hangs_too(old)):
-            return True
-        runs = look.own.get(task, runs)
-        now = baseline.failures(runs)[1]
-        if kind == FAILING and baseline.has_failed_lately(now, baseline.counts_retries(runs)):
-            return True
-        raised = [suspicion.raised for key, suspicion in self._suspicions.items() if key[1] in (task, "")]
-        raised.append(self._first or look)
-        return baseline.ends_in_outage(old) or any(
-            baseline.is_outage(share_of(look.old_since(earlier, [task]), with_retries=True))
-            for earlier in raised
-        )
+    def _is_outage(self, task: str, kind: str, runs: Runs, look: Look) -> bool:
+        baseline, old = self.baseline(task), look.old.get(task, NO_RUNS)
+        return task in self.hang_too if kind == OVERDUE else baseline.fails_too(old, runs)
 
     def _is_clear(self, kind: str, before: Share, now: Share, look: Look) -> bool:
         """Whether the rise of bad runs from `before` to `now` is statistically significant. The allowed error
@@ -210,36 +187,41 @@ class Verdict:
         suspicion = self._suspicions.setdefault((rise.kind, rise.name, rise.is_own), Suspicion(look))
         if suspicion.is_refuted or not self._first:
             return False
-        is_late = look.seconds - suspicion.raised.seconds >= WAIT_FOR_OLD
-        old = share_of(look.old_since(suspicion.raised, rise.tasks), with_retries=True)
+        waited = look.seconds - suspicion.raised.seconds
         has_old = look.old_since(self._first, rise.tasks).ended > 0 or any(
             task in tasks for tasks in look.old_alive for task in rise.tasks
         )
         if not has_old and look.seconds < WRITTEN:
             return False
+        raised = {look.new[task].exception for task in rise.tasks}
+        # Without an exception in the latest runs, the failures may be over too.
+        is_known = any(raised & {None, *self.baseline(task).usual.exceptions} for task in rise.tasks)
         # What other workers have counted may be from an outage that is over.
-        if not has_old and rise.is_own:
+        if not has_old and rise.is_own and (rise.kind == OVERDUE or not is_known):
             return True
+        since = look.old_since(suspicion.raised, rise.tasks)
+        # An old worker's run with another exception does not show the same outage.
+        others = sum(number for name, number in since.exceptions.items() if raised.isdisjoint({name, None}))
+        old = Share(since.failed + since.retried - others, since.ended + since.retried)
         usual = max(share_of(self.baseline(task).usual, with_retries=True).part for task in rise.tasks)
         are_well = old.runs - old.bad >= LEAST_OLD_RUNS and old.part - usual < LEAST_RISE
         # Old workers that are busy with long tasks say nothing, and the new one would go on failing.
-        is_without_old = not has_old or (is_late and not old.bad)
+        is_without_old = not has_old or (waited >= WAIT_FOR_OLD and not old.bad)
         if rise.kind == OVERDUE and rise.is_own:
             return are_well or is_without_old
         if rise.kind == OVERDUE:
             return are_well and not any(look.own.get(task, NO_RUNS).succeeded for task in rise.tasks)
-        before, now = self._failures_since(suspicion.raised, rise, look)
-        has_waited = look.seconds - suspicion.raised.seconds >= WATCH
-        suspicion.is_refuted = has_waited and now.runs >= ENOUGH and now.part - before.part < LEAST_RISE / 2
-        if is_without_old:
-            has_no_more_runs = is_late and rise.is_own and not now.runs
-            return has_no_more_runs or self._fails_again(before, now, look)
-        if not are_well:
+        if not (are_well or is_without_old) or (is_known and waited < WATCH):
             return False
-        suspicion.old_were_well = suspicion.old_were_well or look
-        return self._fails_again(*self._failures_since(suspicion.old_were_well, rise, look), look)
-
-    def _fails_again(self, before: Share, now: Share, look: Look) -> bool:
+        suspicion.second = suspicion.second or (
+            look if (has_old and are_well) or is_known else suspicion.raised
+        )
+        before, now = self._failures_since(suspicion.second, rise, look)
+        is_calm = now.runs >= ENOUGH and now.part - before.part < LEAST_RISE / 2
+        suspicion.is_refuted = waited >= WATCH and is_calm
+        has_no_more_runs = not self._failures_since(suspicion.raised, rise, look)[1].runs
+        if is_without_old and waited >= WAIT_FOR_OLD and rise.is_own and has_no_more_runs:
+            return True
         return now.part - before.part >= LEAST_RISE and self._is_clear(FAILING, before, now, look)
 
     def _failures_since(self, earlier: Look, rise: Worse, look: Look) -> tuple[Share, Share]:
@@ -267,8 +249,8 @@ class Verdict:
             elif runs.running_for(0) > LEAST_RISE * runs.begun and runs.ended < 5 * ENOUGH:
                 waits.append(WATCH)
         if any(look.own.get(task, NO_RUNS).ended < number for task, number in self.wanted.items()):
-            # The tasks may have stopped coming.
-            waits.append(WATCH if look.own or not self.rate else min(WATCH, max(QUIET, 3 / self.rate)))
+            # The tasks have stopped coming if ten of them would be due by now.
+            waits.append(WATCH if look.own or not self.rate else min(WATCH, max(QUIET, 10 / self.rate)))
         return max(waits)
 
 

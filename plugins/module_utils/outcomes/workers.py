@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -22,11 +23,12 @@ BATCH = 20
 
 
 class Run(NamedTuple):
-    """One finished run of a task, with its start and duration; `outcome` is succeeded, failed or retried."""
+    """One finished run of a task: its `outcome` is succeeded, or failed or retried with an `exception`."""
 
     start: float
     seconds: float
     outcome: str
+    exception: str = ""
 
 
 class Runs(NamedTuple):
@@ -52,6 +54,12 @@ class Runs(NamedTuple):
     @property
     def begun(self) -> int:
         return self.ended + self.running_for(0)
+
+    @property
+    def exception(self) -> str | None:
+        """The most frequent exception of the latest runs; None if they have all succeeded."""
+        raised = Counter(run.exception for run in self.latest if run.outcome != SUCCEEDED)
+        return max(raised, key=raised.__getitem__, default=None)
 
     def running_for(self, seconds: float) -> int:
         """How many runs began at least so long ago, and have not ended."""
@@ -172,7 +180,7 @@ def _parsed(records: Iterable[tuple[str, str]], *, only_last: bool = False) -> I
                     int(runs.get(FAILED, 0)),
                     int(runs.get("retried", 0)),
                     [(int(age), int(number)) for age, number in runs["running"]],
-                    [Run(*run[:3]) for run in kept(runs["latest"])],
+                    [Run(*run[:4]) for run in kept(runs["latest"])],
                     int(runs["first_failed"]),
                     float(runs["first_longest"]),
                     int(runs.get("expired", 0)),

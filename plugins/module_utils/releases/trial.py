@@ -17,7 +17,7 @@ from ..messages.masking import masked
 from ..messages.phrases import some_names
 from ..outcomes import proof, record, workers
 from ..outcomes.baseline import RECENT, Baseline
-from ..outcomes.counts import Bucket, Counts, Row, by_task, rows_of
+from ..outcomes.counts import Counts, Row, by_task, rows_of
 from ..outcomes.verdict import OVERDUE, WRITTEN, Look, Verdict, Worse, wanted_runs
 from ..outcomes.workers import FOREIGN, Runs, Worker
 from ..services.description import Service
@@ -41,7 +41,7 @@ HINT_OVERDUE = "./inv deploy --despite-failures   # deploys it anyway, if the ta
 class Judged(TypedDict):
     """How many runs of one task were seen while a new release was watched: `ended`, `failed` and still
     `running`. `overdue` counts the running ones that take too long, unless the task `is_excused`,
-    because the old release has the same trouble.
+    because it hangs with the old release too.
     `change` grows with what the release has changed of the task, and `required` are its parameters.
     """
 
@@ -139,7 +139,7 @@ class Trial:
                     raise self._error_for(service, worse, verdict, look)
                 # If the worker does not answer, only its first record shows whether it has found tasks.
                 is_over = verdict.is_over and (begun is not None or look.seconds >= WRITTEN)
-                if is_over and not self._awaits_success(service, look.new, verdict.excused, look.seconds):
+                if is_over and not self._awaits_success(service, look.new, verdict.hang_too, look.seconds):
                     break
                 time.sleep(POLL)
             if service.name.endswith(TEMPORARY):
@@ -168,19 +168,9 @@ class Trial:
         return bool(found and found.is_open and waited < proof.PATIENCE)
 
     def _baselines(self) -> dict[str, Baseline]:
-        minutes = record.buckets(self.remote, record.MINUTE, time.time(), record.KEPT[record.MINUTE])
-        lately = [
-            _counts_of_release(self.old, _own_rows(minutes, time.time() - seconds))
-            for seconds in (120, record.HOUR)
-        ]
         old = self._old_workers = self._workers(self.old)
         return {
-            task: Baseline(
-                usual,
-                [period.get(task, Counts()) for period in lately],
-                self.totals.get(task),
-                workers.runs_of(task, old),
-            )
+            task: Baseline(usual, self.totals.get(task), workers.runs_of(task, old))
             for task, usual in self.usual.items()
         }
 
@@ -222,8 +212,8 @@ class Trial:
             judged["ended"] += runs.ended
             judged["failed"] += runs.failed
             judged["running"] += runs.running_for(0)
-            judged["is_excused"] |= task in verdict.excused
-            judged["overdue"] += 0 if task in verdict.outages else baseline.overdue(runs)[1].bad
+            judged["is_excused"] |= task in verdict.hang_too
+            judged["overdue"] += 0 if task in verdict.hang_too else baseline.overdue(runs)[1].bad
         where = _where(service)
         for task, (before, now) in verdict.slowdowns(look).items():
             message = f"`{task}` is slower {where}: a run takes {brief(now)} (before: {brief(before)})"
@@ -308,8 +298,10 @@ class Trial:
         return None
 
     def _rows(self, days: int = record.KEPT[record.DAY]) -> list[Row]:
-        buckets = record.buckets(self.remote, record.DAY, time.time(), days)
-        return _own_rows(buckets)
+        """The counts of the application's tasks, in which a refused message has failed, as in `Runs`."""
+        rows = rows_of(record.buckets(self.remote, record.DAY, time.time(), days))
+        own = (row for row in rows if not row.task.startswith(FOREIGN))
+        return [replace(row, counts=row.counts.with_discarded_as_failed(also_expired=False)) for row in own]
 
     def _counts_since_begin(self, pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:
         """Count each task's outcomes under the release `pair` since this trial began, as {task: counts};
@@ -378,12 +370,6 @@ def _where(service: Service) -> str:
 
 def _own(tasks: Collection[str]) -> list[str]:
     return [task for task in tasks if not task.startswith(FOREIGN)]
-
-
-def _own_rows(buckets: Sequence[Bucket], since: float = 0.0) -> list[Row]:
-    """The counts of the application's tasks, in which a refused message has failed, as in a worker's runs."""
-    rows = (row for row in rows_of(buckets, since) if not row.task.startswith(FOREIGN))
-    return [replace(row, counts=row.counts.with_discarded_as_failed(also_expired=False)) for row in rows]
 
 
 def _counts_of_release(pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:

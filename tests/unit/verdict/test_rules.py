@@ -20,11 +20,24 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.workers im
 def past(succeeded=0, failed=0, retried=0, young=()):
     """That of a task of 50 ms."""
     runs = succeeded + failed + retried
-    counts = Counts(succeeded, retried, {"OSError": failed}, runs=runs, ran=runs * 0.05)
-    return Baseline(counts, (), Total("", counts, (), (0, *[runs] * 8)), young)
+    counts = Counts(succeeded, retried, {"OSError": failed} if failed else {}, runs=runs, ran=runs * 0.05)
+    return Baseline(counts, Total("", counts, (), (0, *[runs] * 8)), young)
+
+
+EXCEPTIONS = {".": "", "O": "OSError", "N": "NameError"}
+
+
+def ran(letters, running=()):
+    """Runs with a letter of EXCEPTIONS for each, the oldest first."""
+    latest = [
+        Run(number, 0.05, "succeeded" if letter == "." else "failed", EXCEPTIONS[letter])
+        for number, letter in enumerate(letters)
+    ]
+    return Runs(letters.count("."), len(letters) - letters.count("."), 0, running, latest[-50:])
 
 
 def worse(baselines, own, **others):
+    own = {task: runs._replace(latest=runs.latest or ran("N").latest) for task, runs in own.items()}
     found = Verdict(baselines, {}, 0).judge(Look(20, own, **others))
     return [task for rise in found for task in rise.tasks]
 
@@ -83,10 +96,42 @@ def test_rare_tasks_that_each_fail_once_are_worse_together():
     assert not worse(baselines, {"a": Runs(failed=1), "broken": Runs(failed=30)})
 
 
-def test_an_outage_in_which_the_last_old_worker_stopped_is_remembered():
-    latest = [Run(number, 0.05, "succeeded" if number < 47 else "failed") for number in range(50)]
-    old = [{"work": Runs(9000, 3, latest=latest)}]
-    assert not worse({"work": past(9000, 3)}, {"work": Runs(failed=50)}, old_gone=old)
+@pytest.mark.parametrize(
+    ("old", "new", "is_excused"),
+    [
+        pytest.param("." * 47 + "OOO", "O" * 24, True, id="it has just begun"),
+        pytest.param("O" * 50, "O" * 24, True, id="it lasts"),
+        pytest.param("O." * 24 + "..", "O." * 24, True, id="half of the runs meet it"),
+        pytest.param("O" * 50, "N" * 24, False, id="another exception"),
+        pytest.param("O" * 50, "NNO" * 8, False, id="mostly another exception"),
+        pytest.param("O" * 45 + "." * 5, "O" * 24, False, id="the old workers succeed again"),
+        pytest.param("OOO" + "." * 8, "N" * 24, False, id="three time-outs before a bug"),
+        pytest.param("O...." * 10, "O" * 24, False, id="a far lower rate"),
+    ],
+)
+def test_an_outage_excuses_only_its_own_failures_while_it_lasts(old, new, is_excused):
+    verdict, gone = Verdict({"work": past(9000, 3)}, {}, 0), [{"work": ran(old)}]
+    found = [verdict.judge(Look(11 * at, {"work": ran(new * at)}, old_gone=gone)) for at in (1, 2, 3)]
+    assert (verdict.outages, any(found)) == (({"work"}, False) if is_excused else (set(), True))
+
+
+def test_an_excuse_ends_during_the_watch():
+    verdict = Verdict({"work": past(9000, 3)}, {}, 0)
+    for old, outages in (("OOO", {"work"}), ("OOO.....", set())):
+        verdict.judge(Look(1, {"work": ran("O" * 24)}, old_alive=[{"work": ran(old)}]))
+        assert verdict.outages == outages
+
+
+def test_failures_on_the_old_workers_excuse_no_hanging():
+    old = [{"work": ran("O" * 50)}]
+    assert worse({"work": past(9000, 50)}, {"work": Runs(running=[(15, 8)])}, old_gone=old)
+
+
+@pytest.mark.parametrize(("later", "is_worse"), [(".", False), ("O", True)])
+def test_an_exception_of_the_past_must_outlast_a_burst(later, is_worse):
+    verdict = Verdict({"work": past(9000, 3)}, {}, 0)
+    found = [verdict.judge(Look(at, {"work": ran("O" * 30 + later * at)})) for at in (2, 11, 12, 40)]
+    assert list(map(bool, found)) == [False, False, False, is_worse]
 
 
 def test_beside_old_workers_the_new_one_must_fail_before_and_after_they_do_well():
@@ -94,7 +139,7 @@ def test_beside_old_workers_the_new_one_must_fail_before_and_after_they_do_well(
 
     def judge(seconds, failed, succeeded):
         counts = {"work": Counts(succeeded)}
-        return verdict.judge(Look(seconds, {"work": Runs(failed=failed)}, old_alive=old, old_counts=counts))
+        return verdict.judge(Look(seconds, {"work": ran("N" * failed)}, old_alive=old, old_counts=counts))
 
     assert not judge(1, 10, 0) and not judge(2, 20, 1) and not judge(3, 30, 9) and not verdict.is_over
     assert judge(4, 40, 18)

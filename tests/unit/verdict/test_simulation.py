@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import random
 from collections import Counter
+from dataclasses import replace
 from itertools import product
 
 import pytest
 
-from tests.unit.shared.simulations.deployment import Cell, Code, Site, any_outage
+from tests.unit.shared.simulations.deployment import USUAL, Cell, Code, Site, any_outage
 
 # (tasks a second, whether with a backlog), and (the usual share of failures, whether these are slow)
 TRAFFIC = (0.1, False), (3, False), (50, False), (500, False), (500, True)
@@ -19,6 +20,13 @@ GRID = [
         TRAFFIC, (0.005, 0.3, 10, 300), (1, 8, 100, 500), FAILURES, (1, 3, 30)
     )
 ]
+# Behind a backlog, a burst would fail thousands of runs, so these are the cells whose workers keep up.
+BURSTS = [
+    replace(cell, bursts=True)
+    for cell in GRID
+    if not cell.backlog and cell.usual < 0.1 and 2 * cell.rate * cell.seconds < cell.slots * cell.hosts
+]
+GRID += BURSTS
 # Where failures end long before successes, where they are most frequent, and where they hold the slots.
 HARDEST = [
     Cell(500, 10, 100, 0.1, False, True, 1),
@@ -28,11 +36,14 @@ HARDEST = [
 ]
 BAD = {
     "every run fails": Code(fails=1),
+    "every run fails with the usual exception": Code(fails=1, exception=USUAL),
     "half of the runs fail": Code(fails=0.5),
     "fails on the last host": Code(fails=1, only_last_host=True),
     "every run hangs": Code(hangs=1),
     "ten times slower": Code(slower=10),
 }
+# The share of these releases that must be found, where it is more than nine in ten.
+LEAST = {"every run fails": 1, "fails on the last host": 1}
 
 
 def deploy(cell, number, code=None, has_outage=False):
@@ -98,7 +109,7 @@ SMALL = [cell for cell in GRID if cell.hosts < 30]
 
 
 def test_unchanged_code_stays():
-    check_unchanged([*sample(60, SMALL), *HARDEST, *sample(3)], 2)
+    check_unchanged([*sample(60, SMALL), *HARDEST, *sample(3), *sample(10, BURSTS[:30])], 2)
 
 
 def test_an_outage_that_old_workers_meet_takes_nothing_back():
@@ -107,7 +118,7 @@ def test_an_outage_that_old_workers_meet_takes_nothing_back():
 
 @pytest.mark.parametrize("name", BAD)
 def test_a_bad_release_is_found_where_enough_tasks_run(name):
-    assert check_bad(name, sample(20, [*filter(has_enough_runs, SMALL)])) >= 0.9
+    assert check_bad(name, sample(20, [*filter(has_enough_runs, SMALL)])) >= LEAST.get(name, 0.9)
 
 
 @pytest.mark.long
@@ -124,4 +135,7 @@ class TestTheWholeGrid:
 
     @pytest.mark.parametrize("name", BAD)
     def test_bad_releases(self, name):
-        assert check_bad(name, sample(300)) >= 0.9
+        assert check_bad(name, sample(300)) >= LEAST.get(name, 0.9)
+
+    def test_every_short_and_frequent_run_fails(self):
+        assert check_bad("every run fails", [*filter(has_enough_runs, GRID)]) == 1

@@ -16,7 +16,7 @@ MEASURES = {states.FAILURE: "failed", states.RETRY: "retried"}
 @dataclass
 class TaskRuns:
     """The statistics of one task's ended runs in one worker: counts by outcome, figures of the first runs,
-    and in `latest` the (start, seconds, outcome) of the most recent ones.
+    and in `latest` the (start, seconds, outcome, exception) of the most recent ones.
     """
 
     counts: Counter[str] = field(default_factory=Counter)
@@ -24,7 +24,7 @@ class TaskRuns:
     first_failed: int = 0
     first_longest: float = 0.0
     first_longest_success: float = -1.0
-    latest: list[tuple[float, float, str]] = field(default_factory=list)
+    latest: list[tuple[float, float, str, str]] = field(default_factory=list)
 
     def trim(self) -> None:
         self.latest = sorted(self.latest)[-LATEST:]
@@ -57,7 +57,7 @@ class WorkerRuns:
             self.has_changed = True
         self.queues, self.processes, self.reserved = queues, processes, reserved
 
-    def add(self, task: str, now: float, state: str, ran: float) -> None:
+    def add(self, task: str, now: float, state: str, ran: float, exception: str) -> None:
         """Count a run of `task` that ended at the time `now` in the Celery `state`, after `ran` seconds."""
         runs, measure = self.tasks[task], MEASURES.get(state, "succeeded")
         runs.counts[measure] += 1
@@ -67,7 +67,7 @@ class WorkerRuns:
             runs.first_longest = max(runs.first_longest, ran)
             if measure == "succeeded" and ran > runs.first_longest_success:
                 runs.first_longest_success = self.warm_ups[task] = ran
-        runs.latest.append((now - ran, ran, measure))
+        runs.latest.append((now - ran, ran, measure, exception))
         if len(runs.latest) > 10 * LATEST:
             runs.trim()
 
@@ -103,8 +103,8 @@ class WorkerRuns:
                 **runs.counts,
                 "running": sorted(ages[task].items()),
                 "latest": [
-                    (round(start, 3), round(seconds, 4), measure)
-                    for start, seconds, measure in runs.latest
+                    (round(start, 3), round(seconds, 4), *outcome)
+                    for start, seconds, *outcome in runs.latest
                     if start + seconds > now - HOUR / 4
                 ],
                 "first_failed": runs.first_failed,

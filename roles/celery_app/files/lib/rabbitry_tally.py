@@ -197,12 +197,12 @@ class Tally:
         reason = cause["exception"] if cause else ""
         self.count(name, now, state, waited, ran, cause)
         if state != DISCARDED:
-            self.runs.add(name, now, state, ran or 0.0)
+            self.runs.add(name, now, state, ran or 0.0, reason)
         elif reason == EXPIRED:
             self.runs.tasks[name].counts["expired"] += 1
         elif reason not in ON_PURPOSE:
             # For `deploy`, a release that refuses a message has failed it.
-            self.runs.add(name, now, states.FAILURE, 0.0)
+            self.runs.add(name, now, states.FAILURE, 0.0, reason)
         else:
             cause = None
             if reason == WAS_REVOKED and len(self.discarded) < MOST_WAITING:

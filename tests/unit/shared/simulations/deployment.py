@@ -7,7 +7,8 @@ that are not on trial are summed up in two groups, the old ones and the new ones
 from __future__ import annotations
 
 import math
-from dataclasses import dataclass, replace
+from collections import Counter
+from dataclasses import dataclass
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.baseline import Baseline
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
@@ -28,6 +29,10 @@ QUICK, SLOW, SHARE_OF_SLOW = 0.7, 3.7, 0.1
 AT_ONCE, TIMEOUT = 0.002, 30.0
 # Runs a second that one worker can end, and seconds of its restart.
 FASTEST, RESTART = 1000, 4.0
+# The exceptions of the usual failures and of bursts, of an outage, and of a bad release.
+USUAL, DOWN, BUG = "TimeoutError", "ConnectionError", "NameError"
+# The least and most seconds of a burst, and between two bursts.
+BURST, BETWEEN = (1, 5), (20, 120)
 
 
 @dataclass(frozen=True)
@@ -35,7 +40,7 @@ class Cell:
     """`rate` is tasks a second in all, `seconds` the mean of a success, `slots` a worker's tasks at once.
 
     The share `usual` of the runs fails: at once, or if `is_slow` after twice the mean. With a `backlog` no
-    slot waits for a task.
+    slot waits for a task. With `bursts`, all runs also fail for some seconds now and then.
     """
 
     rate: float
@@ -45,6 +50,7 @@ class Cell:
     is_slow: bool
     backlog: bool
     hosts: int
+    bursts: bool = False
 
 
 @dataclass(frozen=True)
@@ -55,6 +61,7 @@ class Code:
     hangs: float = 0.0
     slower: float = 1.0
     only_last_host: bool = False
+    exception: str = BUG
 
 
 UNCHANGED = Code()
@@ -106,28 +113,31 @@ class Group:
 
     def __init__(self, site, workers, code=UNCHANGED, is_old=False):
         self.site, self.workers, self.code, self.is_old = site, workers, code, is_old
-        # (end, start, runs, outcome)
-        self.running, self.latest = [], []
-        self.waiting, self.counts = 0, {"succeeded": 0, "failed": 0}
+        # (end, start, runs, exception)
+        self.running, self.latest, self.written = [], [], None
+        # Runs by their exception, which is "" for a success.
+        self.waiting, self.counts = 0, Counter()
 
     def kinds(self, now):
-        """(share of the runs that are left, seconds, outcome, whether by the outage) of each way to end."""
+        """(share of the runs that are left, seconds, exception, whether by the outage) of each way to end."""
         cell, code, outage = self.site.cell, self.code, self.site.outage
         is_down = outage and outage.start <= now < outage.start + outage.length
         kinds = [
-            (code.fails, AT_ONCE, "failed", False),
-            (code.hangs, math.inf, "failed", False),
-            (outage.share, outage.seconds, "failed", True) if is_down else (0,),
-            (cell.usual, 2 * cell.seconds if cell.is_slow else AT_ONCE, "failed", False),
-            (SHARE_OF_SLOW, SLOW * cell.seconds * code.slower, "succeeded", False),
-            (1, QUICK * cell.seconds * code.slower, "succeeded", False),
+            (code.fails, AT_ONCE, code.exception, False),
+            (code.hangs, math.inf, BUG, False),
+            (outage.share, outage.seconds, DOWN, True) if is_down else (0,),
+            (any(start <= now < end for start, end in self.site.bursts), AT_ONCE, USUAL, False),
+            (cell.usual, 2 * cell.seconds if cell.is_slow else AT_ONCE, USUAL, False),
+            (SHARE_OF_SLOW, SLOW * cell.seconds * code.slower, "", False),
+            (1, QUICK * cell.seconds * code.slower, "", False),
         ]
         return [kind for kind in kinds if kind[0]]
 
     def end(self, entry):
-        end, start, runs, outcome = entry
-        self.counts[outcome] += runs
-        self.latest.append((start, end - start, outcome, runs))
+        end, start, runs, exception = entry
+        self.counts[exception] += runs
+        self.written = None
+        self.latest.append((start, end - start, exception, runs))
 
     def step(self, now, seconds, arrivals):
         dice, until, kinds = self.site.dice, now + seconds, self.kinds(now)
@@ -150,15 +160,15 @@ class Group:
             # The number is chosen before the outcomes are, so these stay independent of it.
             runs = int(min(most, max(free, free / staying / 2) if staying else most))
             most, self.waiting = most - runs, self.waiting - runs
-            for share, lasts, outcome, by_outage in kinds:
+            for share, lasts, exception, by_outage in kinds:
                 if count := binomial(dice, runs, share):
                     runs -= count
                     if by_outage and self.is_old:
                         self.site.outage.met += count
                     if lasts < seconds:
-                        self.end((start + lasts, start, count, outcome))
+                        self.end((start + lasts, start, count, exception))
                     else:
-                        self.running.append((start + lasts, start, count, outcome))
+                        self.running.append((start + lasts, start, count, exception))
                         free -= count
             start += (until - start) / 4
         if len(self.latest) > 4 * LATEST:
@@ -169,7 +179,8 @@ class Group:
         running = [(int(self.site.now - entry[1]), entry[2]) for entry in self.running]
         if not (running or self.latest):
             return {}
-        return {TASK: Runs(self.counts["succeeded"], self.counts["failed"], 0, running, Latest(self))}
+        self.written = self.written or Latest(self)
+        return {TASK: Runs(self.counts[""], self.counts.total() - self.counts[""], 0, running, self.written)}
 
 
 class Latest:
@@ -186,7 +197,10 @@ class Latest:
             for start in sorted(by_start, reverse=True):
                 entries, counts = by_start[start], [entry[3] for entry in by_start[start]]
                 chosen = self.dice.sample(entries, min(LATEST - len(self.drawn), sum(counts)), counts=counts)
-                self.drawn += [Run(start - 1e-6 * index, *entry[1:3]) for index, entry in enumerate(chosen)]
+                self.drawn += [
+                    Run(start - 1e-6 * index, seconds, "failed" if exception else "succeeded", exception)
+                    for index, (_, seconds, exception, _) in enumerate(chosen)
+                ]
                 if len(self.drawn) == LATEST:
                     break
         return iter(self.drawn)
@@ -197,33 +211,39 @@ class Site:
 
     def __init__(self, cell, dice, code=UNCHANGED, outage=None):
         self.cell, self.dice, self.code, self.outage, self.now = cell, dice, code, outage, 0.0
+        self.bursts = []
         self.old = Group(self, cell.hosts, is_old=True)
         self.new = Group(self, 0, UNCHANGED if code.only_last_host else code)
         self.on_trial, self.old_stopped, self.watches, self.is_slower = [], math.inf, [], False
         kinds, left = [], 1.0
-        for share, lasts, outcome, _ in self.old.kinds(0):
-            kinds.append((left * share, lasts, outcome))
+        for share, lasts, exception, _ in self.old.kinds(0):
+            kinds.append((left * share, lasts, exception))
             left *= 1 - share
         mean = sum(share * lasts for share, lasts, _ in kinds)
         most = cell.hosts * min(FASTEST, cell.slots / mean)
         self.rate = most if cell.backlog else min(most, cell.rate)
-        self.baseline = self.past(kinds, int(self.rate * dice.choice((600, 86400))))
-        for share, lasts, outcome in kinds:
+        in_bursts = cell.bursts * sum(BURST) / sum(BURST + BETWEEN)
+        past = [(in_bursts, AT_ONCE, USUAL), *((share * (1 - in_bursts), *rest) for share, *rest in kinds)]
+        self.baseline = self.past(past[not cell.bursts :], int(self.rate * dice.choice((600, 86400))))
+        end = -dice.uniform(*BETWEEN)
+        while cell.bursts and end < 3600:
+            start = end + dice.uniform(*BETWEEN)
+            self.bursts.append((start, end := start + dice.uniform(*BURST)))
+        for share, lasts, exception in kinds:
             for _ in range(6 * (lasts > 1)):
                 if runs := int(self.rate * share * lasts / 6 + dice.random()):
                     start = -lasts * dice.random()
-                    self.old.running.append((start + lasts, start, runs, outcome))
-        self.history = []
+                    self.old.running.append((start + lasts, start, runs, exception))
         self.wait(max(2.0, 5 / self.rate), 2)
 
     def past(self, kinds, runs):
         drawn, left, share_left = [], runs, 1.0
-        for share, lasts, outcome in kinds:
-            drawn.append((binomial(self.dice, left, share / share_left + 1e-12), lasts, outcome))
+        for share, lasts, exception in kinds:
+            drawn.append((binomial(self.dice, left, share / share_left + 1e-12), lasts, exception))
             left, share_left = left - drawn[-1][0], share_left - share
-        failed = sum(count for count, _, outcome in drawn if outcome == "failed")
+        failed = sum(count for count, _, exception in drawn if exception)
         ran = sum(count * lasts for count, lasts, _ in drawn)
-        counts = Counts(runs - failed, exceptions={"": failed}, runs=runs, ran=ran)
+        counts = Counts(runs - failed, exceptions={USUAL: failed} if failed else {}, runs=runs, ran=ran)
         within = tuple(sum(count for count, lasts, _ in drawn if lasts <= bound) for bound in BOUNDS)
         return Baseline(counts, total=Total(TASK, counts, (), within))
 
@@ -231,27 +251,24 @@ class Site:
         groups = [group for group in (self.old, self.new, *self.on_trial) if group.workers or group.running]
         workers = sum(group.workers for group in groups) or 1
         ends = [self.now + seconds * (number + 1) / steps for number in range(steps)]
-        if self.outage:
-            changes = self.outage.start, self.outage.start + self.outage.length
-            ends = sorted({*ends, *(moment for moment in changes if self.now < moment < ends[-1])})
-        for end in ends:
-            self.history.append((self.now, self.old_counts()))
+        changes = [moment for burst in self.bursts for moment in burst]
+        changes += [self.outage.start, self.outage.start + self.outage.length] if self.outage else []
+        for end in sorted({*ends, *(moment for moment in changes if self.now < moment < ends[-1])}):
             for group in groups:
                 mean = self.cell.rate * (end - self.now) * group.workers / workers
                 group.step(self.now, end - self.now, binomial(self.dice, 10**9, mean / 10**9))
             self.now = end
 
     def old_counts(self):
-        return Counts(self.old.counts["succeeded"], exceptions={"": self.old.counts["failed"]})
+        failed = {exception: runs for exception, runs in self.old.counts.items() if exception}
+        return Counts(self.old.counts[""], exceptions=failed)
 
     def watch(self, workers, code):
         """Start so many workers, and look once a second until each has its verdict; True for a take-back."""
         self.on_trial = [Group(self, 1, code) for _ in range(workers)]
         rate = self.rate / self.cell.hosts
         wanted = wanted_runs({TASK: rate}, [TASK] * self.cell.backlog)
-        earlier = next((counts for start, counts in self.history if start > self.now - 90), self.old_counts())
-        baseline = replace(self.baseline, lately=[self.old_counts() - earlier])
-        verdicts = {group: Verdict({TASK: baseline}, wanted, rate) for group in self.on_trial}
+        verdicts = {group: Verdict({TASK: self.baseline}, wanted, rate) for group in self.on_trial}
         began = self.now
         while verdicts:
             self.wait(1.0)
@@ -271,7 +288,8 @@ class Site:
         for group in self.on_trial:
             self.new.running += group.running
             self.new.latest += group.latest
-            self.new.counts = {name: count + group.counts[name] for name, count in self.new.counts.items()}
+            self.new.counts += group.counts
+            self.new.written = None
         self.new.workers, self.on_trial = self.new.workers + workers, []
         return False
 

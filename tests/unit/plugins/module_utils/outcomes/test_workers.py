@@ -39,7 +39,7 @@ def test_of_ten_releases_each_worker_is_read_once(apart, renamed):
         redis.write(release, names, release * apart, stopped=release > 0)
     found = workers.every(redis, NOW)
     assert len(found) == redis.fetched == 300
-    assert found[0].tasks["t"].latest == [(NOW - 9, 8, "succeeded")]
+    assert found[0].tasks["t"].latest == [(NOW - 9, 8, "succeeded", "")]
 
 
 def test_a_worker_that_froze_under_another_release_is_found_after_a_rollback():

@@ -39,16 +39,15 @@ class Stream:
         clock = SimpleNamespace(time=lambda: self.now, monotonic=lambda: self.now, sleep=self.pause)
         monkeypatch.setattr(trial, "time", clock)
 
-    def count(self, pair, ago=0, task="shop.work", **measures):
+    def count(self, pair, ago=0, task="shop.work", exception="NameError", **measures):
         moment = int(self.now - ago)
         self.hashes["total"][f"{task}\tlast"] = moment
         for measure in ("runs", "runs<=0.1"):
             self.hashes["total"][f"{task}\t{measure}"] += measures.get("runs", 0)
         for seconds in (60, 86400):
             for measure, number in measures.items():
-                field = (
-                    f"{task}\t{pair.release}\t{pair.venv}\t{measure.replace('failed', 'failed:NameError')}"
-                )
+                counter = measure.replace("failed", f"failed:{exception}")
+                field = f"{task}\t{pair.release}\t{pair.venv}\t{counter}"
                 self.hashes[f"{seconds}:{moment // seconds * seconds}"][field] += number
 
     def pause(self, seconds):
@@ -69,7 +68,8 @@ class Stream:
         runs["running"] = running
         for measure in measures.keys() & {"succeeded", "failed"}:
             runs[measure] = runs.get(measure, 0) + measures[measure]
-            runs["latest"] += [(self.now, measures.get("ran", 0) / 1e6 / measures[measure], measure)] * 3
+            seconds = measures.get("ran", 0) / 1e6 / measures[measure]
+            runs["latest"] += [(self.now, seconds, measure, "NameError" * (measure == "failed"))] * 3
 
     def node(self, service):
         self.watched = service.name
@@ -114,7 +114,7 @@ def stream(tmp_path, monkeypatch):
 
 
 def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream):
-    stream.count(A, succeeded=980, failed=20)
+    stream.count(A, succeeded=980, failed=20, exception="OSError")
     stream.each = lambda: {"failed": 3}
     error = stream.refusal()
     assert str(error) == (
@@ -128,7 +128,7 @@ def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream)
 
 
 def test_each_worker_of_a_good_release_is_watched_until_enough_tasks_have_run(stream):
-    stream.count(A, succeeded=980, failed=20)
+    stream.count(A, succeeded=980, failed=20, exception="OSError")
     stream.each = lambda: {"succeeded": 5}
     stream.deploy()
     assert stream.machine.starts() == ["one", "two"] and not stream.trial.notes
@@ -173,9 +173,10 @@ def test_a_slower_release_stays_with_both_times(stream):
     assert stream.trial.notes[0]["subject"] == "slower shop.work"
 
 
-def test_old_workers_that_write_only_the_counters_show_an_outage_too(stream):
+def test_an_outage_that_old_workers_meet_too_is_a_warning(stream):
     def each():
         stream.count(A, failed=5)
+        stream.write(A, "other", {"failed": 5}, [])
         return {"failed": 5}
 
     stream.count(A, succeeded=1000)
