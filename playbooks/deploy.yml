@@ -27,6 +27,11 @@
           ansible.builtin.import_role:
             name: rabbitry.stack.celery_app
             tasks_from: build_release
+          vars:
+            celery_app_build_release_arguments:
+              writes_settings: false
+              reads_source: true
+              stands_in: "{{ rabbitry_stands_in | default(false) }}"
       always:
         # The running services were not changed, even if the build has failed.
         - name: Record that the host still has the old release
@@ -54,7 +59,9 @@
         name: rabbitry.stack.celery_app
         tasks_from: replace_programs
       vars:
-        __celery_app_part: "{{ 'all' if deploy_has_all_workers | default(false) else 'workers' }}"
+        celery_app_replace_programs_arguments:
+          by: deploy
+          part: "{{ 'all' if deploy_has_all_workers | default(false) else 'workers' }}"
 
     - name: Return what was judged to the command
       ansible.builtin.set_stats:
@@ -73,7 +80,11 @@
     - name: Replace beat and Flower
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
-        tasks_from: replace_beat_and_flower
+        tasks_from: replace_programs
+      vars:
+        celery_app_replace_programs_arguments:
+          by: deploy
+          part: others
       when: not deploy_has_all_workers
 
 - name: Unlock the hosts

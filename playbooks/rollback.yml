@@ -37,6 +37,10 @@
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
         tasks_from: replace_programs
+      vars:
+        celery_app_replace_programs_arguments:
+          by: rollback
+          part: workers
       when: inventory_hostname in rabbitry_pairs
 
 - name: Beat and Flower
@@ -49,7 +53,11 @@
     - name: Replace beat and Flower
       ansible.builtin.import_role:
         name: rabbitry.stack.celery_app
-        tasks_from: replace_beat_and_flower
+        tasks_from: replace_programs
+      vars:
+        celery_app_replace_programs_arguments:
+          by: rollback
+          part: others
       when: inventory_hostname in rabbitry_pairs
 
 - name: Unlock the hosts

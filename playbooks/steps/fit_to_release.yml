@@ -16,8 +16,10 @@
         name: rabbitry.stack.celery_app
         tasks_from: build_release
       vars:
-        __celery_app_has_new_settings: true
-        __celery_app_kept: "{{ rabbitry_app in rabbitry_plan.kept }}"
+        celery_app_build_release_arguments:
+          writes_settings: true
+          reads_source: "{{ rabbitry_app not in rabbitry_plan.kept }}"
+          stands_in: "{{ rabbitry_stands_in | default(false) }}"
       when: rabbitry_refit.settings and group_names | intersect(['workers', 'scheduler', 'dashboard']) | length > 0
 
     - name: Update the plan with the application's settings

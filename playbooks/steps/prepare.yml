@@ -61,7 +61,7 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  vars: {__celery_app_before_servers: true}
+  vars: {build_before_servers: true}
   tasks:
     - name: Build the applications
       ansible.builtin.import_tasks: ../tasks/build_applications.yml
@@ -71,7 +71,7 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
-  vars: {__celery_app_before_servers: true}
+  vars: {build_before_servers: true}
   tasks:
     - name: Fit the plan to the applications
       ansible.builtin.import_tasks: ../tasks/resolve_queues.yml

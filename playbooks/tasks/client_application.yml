@@ -37,12 +37,13 @@
     - name: Read the packages of the project
       ansible.builtin.include_role:
         name: rabbitry.stack.celery_app
-        tasks_from: client_packages
+        tasks_from: source
         rolespec_validate: false
       vars:
-        __celery_app_folder: "{{ rabbitry_folder }}"
-        # The working folder may have other pins than the release.
-        __celery_app_asked_set: "{{ '' if wiring_app.own_set else wiring_app.celery_set }}"
+        celery_app_source_arguments:
+          folder: "{{ rabbitry_folder }}"
+          # The working folder may have other pins than the release.
+          set: "{{ '' if wiring_app.own_set else wiring_app.celery_set }}"
 
     - name: Write packages.json
       rabbitry.stack.document:

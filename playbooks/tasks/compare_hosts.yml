@@ -15,7 +15,7 @@
 
 - name: Adjust the roles to the hosts that are left out
   ansible.builtin.set_fact:
-    __celery_app_stands_in: >-
+    rabbitry_stands_in: >-
       {{ validate_app_hosts[:1] is subset(rabbitry_without)
         and (validate_app_hosts | reject('in', rabbitry_without) | list)[:1] == [inventory_hostname] }}
     __rabbitmq_absent: "{{ groups.brokers | default([]) | select('in', rabbitry_without) | list }}"

@@ -8,7 +8,8 @@
   loop_control:
     loop_var: contents_role
   vars:
-    __celery_app_kept: "{{ wiring_app.label in rabbitry_plan.kept }}"
+    celery_app_contained_arguments:
+      reads_source: "{{ wiring_app.label not in rabbitry_plan.kept }}"
 
 - name: Add the application to the list
   ansible.builtin.set_fact:

@@ -57,25 +57,25 @@ def values(value: str, task: dict[str, Any]) -> list[str]:
     return [value.replace(name[0], one) for one in task["loop"]]
 
 
-def named(path: Path) -> Iterator[Path]:
-    """The files that a file names, wherever they should be."""
-    for entry in entries(load(path)):
-        for word, named in entry.items():
-            action = word.removeprefix("ansible.builtin.")
-            if action == "import_playbook" and not named.startswith("rabbitry."):
-                yield path.parent / named
-            elif action in ("import_tasks", "include_tasks"):
-                yield path.parent / (named if isinstance(named, str) else named["file"])
-            elif action in ("import_role", "include_role"):
-                for role in values(named["name"], entry):
-                    for tasks in values(named.get("tasks_from", "main"), entry):
-                        assert ROLE.match(role), f"{path}: {role}"
-                        yield Path("roles") / ROLE.match(role)[1] / "tasks" / f"{tasks}.yml"
+def named_by(path: Path, entry: dict[str, Any]) -> Iterator[Path]:
+    """The files that a play or a task of a file names, wherever they should be."""
+    for word, named in entry.items():
+        action = word.removeprefix("ansible.builtin.")
+        if action == "import_playbook" and not named.startswith("rabbitry."):
+            yield path.parent / named
+        elif action in ("import_tasks", "include_tasks"):
+            yield path.parent / (named if isinstance(named, str) else named["file"])
+        elif action in ("import_role", "include_role"):
+            for role in values(named["name"], entry):
+                for tasks in values(named.get("tasks_from", "main"), entry):
+                    assert ROLE.match(role), f"{path}: {role}"
+                    yield Path("roles") / ROLE.match(role)[1] / "tasks" / f"{tasks}.yml"
 
 
 @pytest.mark.parametrize("folder", FOLDERS)
 def test_what_a_file_names_is_there(folder: str) -> None:
-    found = [(path, one) for path in FILES if path.parts[0] == folder for one in named(path)]
+    tasks = [(path, task) for path in FILES if path.parts[0] == folder for task in entries(load(path))]
+    found = [(path, one) for path, task in tasks for one in named_by(path, task)]
     assert found
     assert [f"{path} names {one}" for path, one in found if not (ROOT / one).is_file()] == []
 
@@ -155,3 +155,37 @@ def test_the_common_installation_finds_a_server_s_packages_and_masked_units(role
     patterns = re.findall(r"selectattr\('key', 'search', '(.+?)'\)", tasks)
     names = load(ROOT / f"roles/{role}/vars/Debian.yml")
     assert [sum(bool(re.search(pattern, name)) for name in names) for pattern in patterns] == [1, 1]
+
+
+def task_files(role: str) -> list[Path]:
+    return [path for path in FILES if path.parts[:3] == ("roles", role, "tasks")]
+
+
+def listed_arguments(path: Path) -> dict[str, bool]:
+    """The arguments at the top of a task file, and whether each may be left out."""
+    found = re.findall(r"^#   (\w+)( \(optional\))?: ", text(path), re.M)
+    return {name: bool(optional) for name, optional in found}
+
+
+@pytest.mark.parametrize("path", task_files("celery_app"), ids=lambda path: path.stem)
+def test_a_task_file_reads_the_arguments_that_it_lists_and_no_others(path: Path) -> None:
+    read = set(re.findall(r"celery_app_(\w+)_arguments\.(\w+)", text(path)))
+    assert read == {(path.stem, name) for name in listed_arguments(path)}
+
+
+def test_each_caller_gives_the_arguments_that_a_task_file_lists() -> None:
+    """Ansible would take a misspelt optional argument for one that was left out."""
+    wrong, calls = [], 0
+    for path in FILES:
+        for task in entries(load(path)):
+            for called in set(named_by(path, task)) & set(task_files("celery_app")):
+                listed, calls = listed_arguments(called), calls + 1
+                given = set(task.get("vars", {}).get(f"celery_app_{called.stem}_arguments", ()))
+                if not {name for name, optional in listed.items() if not optional} <= given <= set(listed):
+                    wrong.append(f"{path} gives {called.name} {sorted(given)}")
+    assert calls and wrong == []
+
+
+def test_no_playbook_sets_a_private_variable_of_celery_app() -> None:
+    paths = [path for path in FILES if path.parts[0] != "roles"]
+    assert [path for path in paths if re.search(r"__celery_app_\w+:", text(path))] == []

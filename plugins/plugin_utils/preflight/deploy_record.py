@@ -67,7 +67,7 @@ class Recorder:
             copied = copy_resolved(wanted, values)
             return copied | {name: template(self.trust(wanted[name])) for name in wanted.keys() - copied}
 
-        release = module_arguments(self._file("tasks/use_release"), "rabbitry.stack.release") | COMMANDS
+        release = module_arguments(self._file("tasks/release"), "rabbitry.stack.release") | COMMANDS
         rollout = module_arguments(self._file("tasks/replace_programs"), "rabbitry.stack.rollout")
         requirements = app["requirements"] and self.locate(app["requirements"])
         own = {"source": str(source.root), "requirements": requirements}

@@ -1,7 +1,11 @@
 # Entry point that changes nothing: sets `celery_app_contained` to the files for containers and the content of their image.
+#   reads_source: false for an application that keeps its image.
 ---
 - name: Source is fetched
   ansible.builtin.import_tasks: source.yml
+  vars:
+    celery_app_source_arguments:
+      fetch: "{{ celery_app_contained_arguments.reads_source }}"
 
 - name: Describe the application
   ansible.builtin.set_fact:

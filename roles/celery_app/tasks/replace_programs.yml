@@ -1,13 +1,17 @@
-# Entry point: puts the release from tasks/build_release.yml or a given older one in use, and restarts the programs one by one.
-# `site` uses tasks/replace_in_turn.yml instead.
+# Entry point: puts a release in use, restarts the programs one by one, and sets `__celery_app_rollout` to the result.
+#   by: the command that does it: `deploy`, `rollback` or `up`.
+#   part: `workers`, `others` for beat and Flower, or `all`.
+#   pair (optional): the digests of the release and its virtual environment; by default `celery_app_pair`, or those from build_release.yml.
 - name: Restart the services with the release
+  vars:
+    __celery_app_wanted_pair: "{{ celery_app_replace_programs_arguments.pair | default(celery_app_pair or __celery_app_new_pair) }}"
   rabbitry.stack.rollout:
     owner: "{{ __celery_app_owner }}"
     home: "{{ celery_app_home }}"
     release: "{{ __celery_app_wanted_pair.release }}"
     venv: "{{ __celery_app_wanted_pair.venv }}"
-    part: "{{ __celery_app_part | default('workers') }}"
-    by: "{{ __celery_app_by | default(celery_app_pair | ternary('rollback', 'deploy')) }}"
+    part: "{{ celery_app_replace_programs_arguments.part }}"
+    by: "{{ celery_app_replace_programs_arguments.by }}"
     later: "{{ celery_app_later }}"
     run: "{{ celery_app_run }}"
     module: "{{ celery_app_module }}"

@@ -57,23 +57,12 @@ __celery_app_variables: >-
 
 ## Releases
 
-# What a release is made of: the source and the virtual environment. A release that stays needs neither.
-__celery_app_built: >-
-  {{ {'source': {'root': '', 'package': '', 'existing': '', 'origin': {}, 'packages': {}}, 'venv': ''} if __celery_app_stays | default(false)
-    else {'source': __celery_app_fetched, 'venv': __celery_app_venv.path} }}
-# The release and the virtual environment that this run has made, and those that the programs are to run.
+# The release and the virtual environment that this run has made.
 __celery_app_new_pair: {release: "{{ __celery_app_release.digest }}", venv: "{{ __celery_app_release.venv }}"}
-__celery_app_wanted_pair: "{{ celery_app_pair or __celery_app_new_pair }}"
+# What the modules get for a release that stays as it is.
+__celery_app_no_pair: {release: "", venv: ""}
+__celery_app_no_source: {root: "", package: "", existing: "", origin: {}, packages: {}}
 # The host's own code or environment has no digest: the links lead there at once.
 __celery_app_has_no_digest: "{{ celery_app_venv != '' or celery_app_source is match('existing:') }}"
-# Programs that site.yml replaces in their turn run on until then with the code that they have.
-__celery_app_switches_at_once: "{{ __celery_app_has_no_digest or 'rabbitry_in_turn' not in group_names }}"
-# A release that preflight keeps in place of the source gets the source's settings, so it is imported with them.
-__celery_app_is_tried: "{{ not __celery_app_kept | default(false) or __celery_app_stays | default(false) }}"
 # Until the last host's turn, an old worker could take a task that is to prove the new release.
 __celery_app_has_last_workers: "{{ inventory_hostname == ansible_play_hosts_all | last }}"
-
-# tasks/build_release.yml and tasks/build_for_site.yml give these other values.
-__celery_app_is_deployment: false
-__celery_app_switch: "{{ __celery_app_switches_at_once }}"
-__celery_app_commands: "{{ celery_app_release_commands }}"

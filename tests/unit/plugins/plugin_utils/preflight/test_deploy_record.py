@@ -8,7 +8,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.deploy_re
 from tests.support.repository import load
 
 
-@pytest.mark.parametrize(("file", "module"), [("use_release", "release"), ("replace_programs", "rollout")])
+@pytest.mark.parametrize(("file", "module"), [("release", "release"), ("replace_programs", "rollout")])
 def test_further_tasks_change_nothing(file, module):
     tasks, other = load(f"roles/celery_app/tasks/{file}.yml"), {"ansible.builtin.debug": {"msg": "x"}}
     found = module_arguments([other, *tasks, other], f"rabbitry.stack.{module}")
