@@ -19,8 +19,6 @@ FOLDERS = ("playbooks", "roles", "troubleshooting")
 FILES = [path for path in repository.files() if path.suffix == ".yml" and path.parts[0] in FOLDERS]
 ROLE = re.compile(r"rabbitry\.stack\.(\w+)$")
 VARIABLE = re.compile(r"{{ (\w+) }}")
-# The task file of the role service to which a role gives its description.
-STEP = "{{ __service_step | default('main') }}"
 VERBS = """
     Add Adjust Apply Ask Build Check Compare Compute Correct Declare Delete Describe Empty Enable Fetch Find
     Fit Forget Give Group Import Inspect Install Join Leave Make Mark Name Prepare Put Read Record Refuse
@@ -44,11 +42,6 @@ def entries(content: Any) -> Iterator[dict[str, Any]]:
 
 def values(value: str, task: dict[str, Any]) -> list[str]:
     """What a text with the variable of a task's loop becomes in each round."""
-    if value == STEP:
-        return [
-            "main",
-            *(step for path in FILES for step in re.findall(r"__service_step: (\w+)", text(path))),
-        ]
     name = VARIABLE.search(value)
     if name is None:
         return [value]

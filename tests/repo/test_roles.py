@@ -82,7 +82,9 @@ def test_variables_carry_the_name_of_their_role(role: str) -> None:
 @pytest.mark.parametrize("role", roles())
 def test_each_template_of_an_entry_exists(role: str) -> None:
     names = [
-        name for path in yaml_of(role, "tasks") for name in re.findall(r"\btemplate: ([\w./-]+)", text(path))
+        name
+        for path in yaml_of(role, "tasks", "vars")
+        for name in re.findall(r"\btemplate: ([\w./-]+)", text(path))
     ]
     assert [name for name in names if not (ROOT / f"roles/{role}/templates/{name}").is_file()] == []
 

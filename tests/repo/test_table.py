@@ -165,6 +165,4 @@ def test_the_entry_of_a_role_does_not_differ_by_host() -> None:
     """Ansible would give every host that of the first one; what a whole run is given is the same for all."""
     paths = [path for path in files() if path.parts[0] in ("playbooks", "roles") and path.suffix == ".yml"]
     entries = {entry for path in paths for entry in re.findall(r"tasks_from: .*{{(.*)}}", text(path))}
-    # The file that imports a role's description sets this one.
-    entries.remove(" __service_step | default('main') ")
     assert [entry for entry in entries if not re.fullmatch(r" rabbitry_\w+ ", entry)] == []

@@ -2,23 +2,6 @@
 - name: Workers run
   ansible.builtin.import_role:
     name: rabbitry.stack.service
-    tasks_from: "{{ __service_step | default('main') }}"
-    # The module `services` checks these variables itself, with better messages.
-    rolespec_validate: false
+    tasks_from: install
   vars:
-    service_owner: "celery_worker{{ __celery_worker_suffix }}"
-    # No packages or files: the role celery_app brings them. There is one service for each worker, and one for each other program.
-    # The filter is in plugins/plugin_utils/stack/celery_workers.py, and gives a worker this command line:
-    #   HOME/venv/bin/celery -A MODULE worker -n NAME@%h -Q QUEUES [-P POOL] -l LEVEL -I rabbitry_probe [OPTIONS]
-    service_definitions: >-
-      {{ __celery_worker_fitted.workers | rabbitry.stack.celery_worker_services(
-          app=celery_worker_app, home=celery_worker_home, user=celery_worker_user, group=celery_worker_group,
-          module=celery_worker_module,
-          environment_file=celery_worker_environment_file, longest_task=__celery_worker_fitted.longest_task,
-          wait_for=celery_worker_wait_for, exact_keys=celery_worker_exact_keys, run=__celery_worker_layout.run,
-          time_limit=celery_worker_time_limit | int)
-        + celery_worker_programs | rabbitry.stack.celery_program_services(
-          app=celery_worker_app, home=celery_worker_home, user=celery_worker_user, group=celery_worker_group,
-          environment_file=celery_worker_environment_file, longest_task=__celery_worker_fitted.longest_task,
-          wait_for=celery_worker_wait_for, bind=celery_worker_bind, launch=__celery_worker_layout.libexec ~ '/launch',
-          run=__celery_worker_layout.run) }}
+    service_description: "{{ __celery_worker_service }}"

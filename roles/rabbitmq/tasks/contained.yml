@@ -4,15 +4,13 @@
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
 
-- name: Describe the files of RabbitMQ
-  ansible.builtin.import_tasks: service.yml
-  vars:
-    __service_step: describe_files
-    __service_paths: "{{ [__rabbitmq_config_file, __rabbitmq_env_file, __rabbitmq_plugins_file, __rabbitmq_definitions_file] }}"
-
 - name: Describe RabbitMQ
   ansible.builtin.set_fact:
     rabbitmq_contained:
-      files: "{{ __service_described.files + __service_described.secret_files }}"
+      files: >-
+        {{ __rabbitmq_service.place.files | rabbitry.stack.resolved(paths=__rabbitmq_paths)
+          + __rabbitmq_service.place.secret_files | rabbitry.stack.resolved(paths=__rabbitmq_paths) }}
       watch: ["{{ __rabbitmq_config_file }}", "{{ __rabbitmq_env_file }}", "{{ __rabbitmq_plugins_file }}"]
+  vars:
+    __rabbitmq_paths: ["{{ __rabbitmq_config_file }}", "{{ __rabbitmq_env_file }}", "{{ __rabbitmq_plugins_file }}", "{{ __rabbitmq_definitions_file }}"]
   no_log: true

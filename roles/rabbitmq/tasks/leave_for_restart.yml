@@ -1,14 +1,18 @@
 # A node of a running cluster moves its queue leaders away before a restart. Check mode tells whether a restart is needed.
 ---
 - name: Install and configure RabbitMQ, without a restart
-  ansible.builtin.import_tasks: service.yml
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    tasks_from: prepare
   vars:
-    __service_step: prepare
+    service_description: "{{ __rabbitmq_service }}"
 
 - name: Find out whether RabbitMQ will be restarted
-  ansible.builtin.import_tasks: service.yml
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    tasks_from: predict_restarts
   vars:
-    __service_step: predict_restarts
+    service_description: "{{ __rabbitmq_service }}"
 
 - name: Refuse a restart while another broker is left out
   ansible.builtin.fail:

@@ -1,5 +1,5 @@
-# service.yml has the packages, files and command lines, and declare_objects.yml the accounts and queues. They are all that you need to
-# read for a single broker: the other tasks are for clusters and upgrades.
+# vars/main/service.yml has the packages, files and command lines, and declare_objects.yml the accounts and queues. They are all that
+# you need to read for a single broker: the other tasks are for clusters and upgrades.
 ---
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
@@ -22,7 +22,11 @@
       when: __rabbitmq_leaves_before_stop
 
     - name: Install, configure and run RabbitMQ
-      ansible.builtin.import_tasks: service.yml
+      ansible.builtin.import_role:
+        name: rabbitry.stack.service
+        tasks_from: install
+      vars:
+        service_description: "{{ __rabbitmq_service }}"
 
     - name: Come back into the cluster
       ansible.builtin.import_tasks: join_cluster.yml

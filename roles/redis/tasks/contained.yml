@@ -4,15 +4,13 @@
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
 
-- name: Describe the files of Redis
-  ansible.builtin.import_tasks: service.yml
-  vars:
-    __service_step: describe_files
-    __service_paths: ["{{ __redis_config_file }}", "{{ __redis_access_file }}"]
-
 - name: Describe Redis
   ansible.builtin.set_fact:
     redis_contained:
-      files: "{{ __service_described.files + __service_described.secret_files }}"
+      files: >-
+        {{ __redis_service.place.files | rabbitry.stack.resolved(paths=__redis_paths)
+          + __redis_service.place.secret_files | rabbitry.stack.resolved(paths=__redis_paths) }}
       watch: "{{ __redis_restart_files }}"
+  vars:
+    __redis_paths: ["{{ __redis_config_file }}", "{{ __redis_access_file }}"]
   no_log: true

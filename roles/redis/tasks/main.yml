@@ -1,4 +1,4 @@
-# service.yml has the packages, files and command lines. It is all that you need to read for a single Redis.
+# vars/main/service.yml has the packages, files and command lines. It is all that you need to read for a single Redis.
 ---
 - name: Load the platform's names and paths
   ansible.builtin.import_tasks: platform.yml
@@ -12,7 +12,11 @@
       when: not __redis_replicated and redis_newer_packages | length > 0
 
     - name: Install, configure and run a single Redis
-      ansible.builtin.import_tasks: service.yml
+      ansible.builtin.import_role:
+        name: rabbitry.stack.service
+        tasks_from: install
+      vars:
+        service_description: "{{ __redis_service }}"
       when: not __redis_replicated
 
     - name: Install, configure and run one of several Redis

@@ -25,9 +25,11 @@
   when: redis_newer_packages | length > 0
 
 - name: Install and configure Redis, without a start
-  ansible.builtin.import_tasks: service.yml
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    tasks_from: prepare
   vars:
-    __service_step: prepare
+    service_description: "{{ __redis_service }}"
 
 - name: Replication has a first master
   rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'joined', 'files': __redis_member_files}) }}"
@@ -42,16 +44,22 @@
   register: __redis_joined
 
 - name: Find out whether Redis will be restarted
-  ansible.builtin.import_tasks: service.yml
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    tasks_from: predict_restarts
   vars:
-    __service_step: predict_restarts
+    service_description: "{{ __redis_service }}"
 
 - name: Another Redis becomes master before the restart
   rabbitry.stack.redis_member: "{{ __redis_member_arguments | combine({'state': 'replaced'}) }}"
   when: "'redis-server' in __service_predicted.restarted"
 
 - name: Run Redis and Sentinel
-  ansible.builtin.import_tasks: service.yml
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    tasks_from: install
+  vars:
+    service_description: "{{ __redis_service }}"
 
 # A new sentinel has the right quorum in its configuration. An older one has rewritten that file, so it gets the quorum by a command.
 - name: Sentinel has the quorum for the declared hosts

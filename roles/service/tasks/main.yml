@@ -1,16 +1,11 @@
-# The module installs packages, writes files, restarts changed services, and waits until all of them are ready.
-- name: Set up packages, files and services of {{ service_owner }}
-  rabbitry.stack.services:
-    owner: "{{ service_owner }}"
-    services: "{{ __service_services }}"
-    state: "{{ service_state }}"
-    supervisor: "{{ service_supervisor }}"
-    prune: "{{ service_prune }}"
-    wait: "{{ service_wait }}"
-    programs: "{{ __service_programs }}"
-    packages: "{{ service_packages | rabbitry.stack.resolved or omit }}"
-    data: "{{ service_data or omit }}"
-    place: "{{ service_place | rabbitry.stack.resolved or omit }}"
-    selinux: "{{ service_selinux | rabbitry.stack.resolved or omit }}"
-    sandbox: "{{ service_sandbox or omit }}"
-  register: __service_result
+- name: Install what the variables describe
+  ansible.builtin.import_tasks: install.yml
+  vars:
+    service_description:
+      owner: "{{ service_owner }}"
+      packages: "{{ service_packages }}"
+      place: "{{ service_place }}"
+      definitions: "{{ service_definitions }}"
+      data: "{{ service_data }}"
+      selinux: "{{ service_selinux }}"
+      sandbox: "{{ service_sandbox }}"

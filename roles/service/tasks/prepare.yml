@@ -1,6 +1,6 @@
-# A step for other roles: installs the packages and writes the files, and leaves the services as they are.
+# Entry point for other roles: installs the packages and writes the files of `service_description`, and leaves the services as they are.
 - name: Set up packages and files
-  ansible.builtin.import_tasks: main.yml
+  ansible.builtin.import_tasks: install.yml
   vars:
     __service_services: []
-    service_prune: false
+    __service_prunes: false

@@ -1,4 +1,5 @@
-__service_services: "{{ service_definitions | rabbitry.stack.resolved }}"
+__service_services: "{{ service_description.definitions | rabbitry.stack.resolved }}"
+__service_prunes: "{{ service_description.prune | default(service_prune | bool) }}"
 
 # Programs that every service may need, by their path on the host.
 __service_libexec: "{{ (ansible_facts | default({}) | rabbitry.stack.layout).libexec }}"

@@ -35,7 +35,7 @@ def make(folder: Path, *names: str) -> None:
 
 def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Path) -> None:
     make(tmp_path, *OURS, *THEIRS)
-    role = load("roles/redis/vars/main.yml")
+    role = load("roles/redis/vars/main/names.yml")
     variables = {"__redis_data_dir": str(tmp_path), "__redis_user": "daemon", "__redis_group": "daemon"}
     (options,) = rendered(role["__redis_trees"], {**variables, "__redis_data_files": redis_files({}, True)})
     wanted = {one.path: one.after for one in Walk(Tree.from_options(options), Owners())}
@@ -57,7 +57,7 @@ def test_the_stacks_files_get_owner_and_mode_and_others_keep_theirs(tmp_path: Pa
 )
 def test_the_same_holds_for_the_home_and_the_logs_of_rabbitmq(tmp_path, directory, ours) -> None:
     make(tmp_path, *(name for name in ours if "." in name), "notes.txt", "export/users.json")
-    role = load("roles/rabbitmq/vars/main.yml")
+    role = load("roles/rabbitmq/vars/main/names.yml")
     variables = {"__rabbitmq_user": "daemon", "__rabbitmq_group": "daemon"}
     (tree,) = (one for one in role["__rabbitmq_trees"] if one["path"] == f"{{{{ {directory} }}}}")
     options = rendered(tree, {**variables, directory: str(tmp_path)})

@@ -103,8 +103,8 @@ def test_the_pattern_for_other_numbers_has_each_of_them(kept):
 
 
 def test_the_role_writes_the_file_that_is_lifted():
-    (task,) = yaml.safe_load((REPOSITORY / "roles/rabbitmq/tasks/service.yml").read_text())
-    files = task["vars"]["service_place"]["files"]
+    role = yaml.safe_load((REPOSITORY / "roles/rabbitmq/vars/main/service.yml").read_text())
+    files = role["__rabbitmq_service"]["place"]["files"]
     (file,) = (one for one in files if one.get("content") == "{{ rabbitmq_series_pins }}")
     assert file["path"] == str(series_pins.FILE)
 
