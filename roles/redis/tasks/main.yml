@@ -4,24 +4,21 @@
   ansible.builtin.import_tasks: platform.yml
   tags: [platform]
 
-- name: Set Redis up
-  tags: [install, configure, run]
-  block:
-    - name: Stop a single Redis if it gets another release
-      ansible.builtin.include_tasks: stop_for_upgrade.yml
-      when: not __redis_replicated and redis_newer_packages | length > 0
+- name: Stop a single Redis if it gets another release
+  ansible.builtin.include_tasks: stop_for_upgrade.yml
+  when: not __redis_replicated and redis_newer_packages | length > 0
 
-    - name: Install, configure and run a single Redis
-      ansible.builtin.import_role:
-        name: rabbitry.stack.service
-        tasks_from: install
-      vars:
-        service_description: "{{ __redis_service }}"
-      when: not __redis_replicated
+- name: Install, configure and run a single Redis
+  ansible.builtin.import_role:
+    name: rabbitry.stack.service
+    tasks_from: install
+  vars:
+    service_description: "{{ __redis_service }}"
+  when: not __redis_replicated
 
-    - name: Install, configure and run one of several Redis
-      ansible.builtin.include_tasks: replicated.yml
-      when: __redis_replicated
+- name: Install, configure and run one of several Redis
+  ansible.builtin.include_tasks: replicated.yml
+  when: __redis_replicated
 
 - name: Accept the new and the former password
   ansible.builtin.import_tasks: accept_former_password.yml
