@@ -7,12 +7,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import arguments
-
 from tests.support import application
 from tests.support.hosts import Host
 from tests.support.service import HostService
 from tests.support.wait import wait_until
+from tests.support.worker_services import arguments
 
 FOLDER = "/tmp/pool"
 LOG = f"{FOLDER}/log"

@@ -12,7 +12,7 @@ from ...module_utils.services.site import OF_RELEASE, SERVERS
 from ..schema.stack_types import Program
 from ..schema.workers import PROGRAM
 from .celery_settings import STOPPING
-from .celery_workers import memory_limit, watched
+from .celery_workers import memory_limit
 
 # The group whose hosts run the programs; those of `workers` in an inventory without it.
 GROUP = "programs"
@@ -94,34 +94,30 @@ def _option(word: str) -> str:
 
 def celery_program_services(
     programs: Sequence[Program],
-    home: str,
-    user: str,
-    group: str,
-    environment_file: str,
-    launch: str = "/opt/rabbitry/libexec/launch",
-    bind: str = "127.0.0.1",
-    longest_task: int = 300,
-    wait_for: Sequence[str] = (),
-    app: str = "",
-    run: str = "/run/rabbitry",
+    common: Mapping[str, object],
+    launcher: Sequence[str],
+    *,
+    app: str,
+    bind: str,
+    run: str,
+    longest_task: int,
 ) -> list[dict[str, Any]]:
-    """Return the services of programs, named stack-program-<name>, or stack-program-<app>-<name>."""
+    """Return the services of programs, named stack-program-<name>, or stack-program-<app>-<name>.
+
+    Each has the keys of `common`, and a command that begins with `launcher`.
+    """
     return [
         {
+            **common,
             "name": process.service,
             "description": f"Program {program['name']} beside the workers",
-            "command": [launch, "--path", f"{home}/venv/bin", *_launch_arguments(program, listens)],
-            "user": user,
-            "group": group,
-            "working_dir": f"{home}/current",
-            "environment_file": environment_file,
+            "command": [*launcher, *_launch_arguments(program, listens)],
             "stop_timeout": (REQUESTS if listens else longest_task) + STOPPING,
             "memory_limit": memory_limit(program),
             # A site can say that its broker is gone; a consumer would only end again and again.
-            "wait_for": [] if listens else list(wait_for),
+            "wait_for": [] if listens else common["wait_for"],
             "runtime_dirs": [process.service] if "SOCKET" in listens else [],
             "ready": _ready(program, listens),
-            "watch": watched(home),
         }
         for program in programs
         for process in processes(program, app)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 from urllib.parse import quote
 
@@ -44,24 +44,22 @@ TAKEN: dict[tuple[str, ...], str] = {
 
 def celery_worker_services(
     workers: Sequence[Worker],
-    home: str,
-    user: str,
-    group: str,
+    common: Mapping[str, object],
+    command: Sequence[str],
+    *,
+    app: str,
     module: str,
-    environment_file: str,
-    longest_task: int = 300,
-    wait_for: Sequence[str] = (),
-    open_files: int | None = None,
-    run: str = "/run/rabbitry",
-    app: str = "",
-    exact_keys: Sequence[str] = (),
-    time_limit: int | None = None,
+    exact_keys: Sequence[str],
+    run: str,
+    longest_task: int,
+    time_limit: int,
 ) -> list[dict[str, Any]]:
     """Return a service for each worker, named stack-worker-<name>, or stack-worker-<app>-<name>.
 
+    Each has the keys of `common`, and `command` with its own words in place of those such as `$QUEUES`.
     In the directory `run` each worker writes a file when it is ready. `exact_keys` are routing keys that
     also end a longer one of the application, and that workers must therefore bind exactly. `time_limit` is
-    for tasks without a limit of their own: 0 is none, and by default it is `longest_task`.
+    for tasks without a limit of their own; 0 is none.
     Raises ValueError with every fault of every worker in one sentence each, joined by "; ".
     """
     messages = [fault for worker in workers for fault in faults(worker)]
@@ -70,32 +68,26 @@ def celery_worker_services(
     if messages:
         raise ValueError("; ".join(messages))
     keys = {"RABBITRY_EXACT_KEYS": ",".join(map(quote, exact_keys))} if exact_keys else {}
-    limit = longest_task if time_limit is None else time_limit
     # A task's own limit wins over that of its worker.
-    least_wait = 0 if limit == longest_task else longest_task
+    least_wait = 0 if time_limit == longest_task else longest_task
     return [
         {
+            **common,
             "name": service,
             "description": f"Celery worker {worker['name']} of {module}",
-            "command": [f"{home}/venv/bin/celery", "-A", module, "worker", *arguments(worker, limit)],
-            "user": user,
-            "group": group,
-            "working_dir": f"{home}/current",
+            "command": command_line(command, worker, time_limit),
             "environment": {
                 "RABBITRY_READY_FILE": f"{run}/{service}/ready",
                 **keys,
                 **_extra_queues_variable(worker),
             },
-            "environment_file": environment_file,
             "stop_timeout": max(worker.get("time_limit") or longest_task, least_wait) + STOPPING,
-            "open_files": open_files,
+            "open_files": None,
             "memory_limit": memory_limit(worker),
             "runtime_dirs": [service],
-            "wait_for": list(wait_for),
             "ready": {"file": f"{run}/{service}/ready", "timeout": 60},
             # A solo worker cannot renew its ready file while it runs a task.
             "fresh": longest_task + STOPPING if worker.get("pool") == "solo" else None,
-            "watch": watched(home),
             **({"unit_options": worker["unit_options"]} if worker.get("unit_options") else {}),
         }
         for worker in workers
@@ -234,18 +226,24 @@ def without_heartbeat(worker: Worker) -> bool:
     return worker.get("pool") in WITHOUT_HEARTBEAT and not worker.get("keeps_heartbeat")
 
 
-def arguments(worker: Worker, time_limit: int) -> list[str]:
-    """The arguments after `celery worker`."""
-    words = ["-n", f"{worker['name']}@%h", "-Q", ",".join(worker["queues"])]
-    words += ["-P", worker["pool"]] if worker.get("pool") else []
-    level = worker.get("log_level") or WORKER["log_level"].default
-    words += ["-l", str(level).upper(), "-I", "rabbitry_probe"]
-    words += [f"{option}={value}" for option, value in options(worker, time_limit).items() if value]
-    if worker.get("quiet"):
-        words += QUIET
-    elif worker.get("gossip") is False:
-        words.append("--without-gossip")
-    words += map(str, worker.get("arguments") or ())
+def command_line(command: Sequence[str], worker: Worker, time_limit: int) -> list[str]:
+    """Return the role's `command` with a worker's own words in place of those such as `$QUEUES`."""
+    without_gossip = ["--without-gossip"] if worker.get("gossip") is False else []
+    own: dict[str, Sequence[str]] = {
+        "$NODE": [f"{worker['name']}@%h"],
+        "$QUEUES": [",".join(worker["queues"])],
+        "$POOL": ["-P", worker["pool"]] if worker.get("pool") else [],
+        "$LOG_LEVEL": [str(worker.get("log_level") or WORKER["log_level"].default).upper()],
+        "$LIMITS": [f"{option}={value}" for option, value in options(worker, time_limit).items() if value],
+        "$WITHOUT": QUIET if worker.get("quiet") else without_gossip,
+        "$ARGUMENTS": _arguments(worker),
+    }
+    return [word for given in command for word in own.get(given, [given])]
+
+
+def _arguments(worker: Worker) -> list[str]:
+    """A worker's `arguments`, with the setting that turns its heartbeats off if it needs that."""
+    words = [str(word) for word in worker.get("arguments") or ()]
     if not without_heartbeat(worker):
         return words
     # Settings follow `--`, and of two for the same name the last one counts.

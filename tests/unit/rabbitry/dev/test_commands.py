@@ -5,26 +5,16 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_programs import (
-    celery_program_services,
-)
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import (
-    celery_worker_services,
-)
-
 from rabbitry.dev.commands import Command, Workplace
 from rabbitry.env.description import Service
+from tests.support import worker_services
 from tests.support.repository import ROOT
 from tests.unit.shared.stack.app_description import HOME, described
 from tests.unit.shared.stack.stack_document import stack
 
 WORKER = {"name": "default", "queues": ["celery", "mails"], "pool": "gevent", "also": ["news"]}
-DEFINED = [
-    *celery_worker_services([WORKER], HOME, "celery", "celery", "shop", "/etc/x"),
-    *celery_program_services(
-        [{"name": "web", "command": "gunicorn shop.wsgi", "socket": True}], HOME, "", "", ""
-    ),
-]
+WEB = {"name": "web", "command": "gunicorn shop.wsgi", "socket": True}
+DEFINED = worker_services.services(WORKER, programs=[WEB], home=HOME)
 
 
 def commands(run: Path, **shell: str) -> dict[str, Command]:

@@ -6,10 +6,9 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_programs import (
-    celery_program_services,
-    is_here,
-)
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_programs import is_here
+
+from tests.support import worker_services
 
 WEB = {"name": "web", "command": "gunicorn shop.wsgi", "port": 8000, "health": "/healthz"}
 SOCKET = "/run/rabbitry/stack-program-web/socket"
@@ -17,8 +16,7 @@ CONSUMER = {"name": "events", "command": ["python", "-m", "shop.events"]}
 
 
 def services(program: dict[str, Any], **options: Any) -> list[Service]:
-    given = {"home": "/opt/rabbitry", "user": "celery", "group": "celery", "environment_file": "/e"}
-    made = celery_program_services([program], **given, wait_for=["127.0.0.1:5672"], **options)
+    made = worker_services.services(programs=[program], **options)
     return [Service.from_vars(one) for one in made]
 
 

@@ -6,22 +6,8 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import (
-    celery_worker_services,
-)
 
-
-def services(*workers: dict[str, Any]) -> list[dict[str, Any]]:
-    return celery_worker_services(
-        workers,
-        home="/opt/rabbitry",
-        user="celery",
-        group="celery",
-        module="shop",
-        environment_file="/etc/rabbitry/celery.env",
-        longest_task=300,
-        wait_for=["127.0.0.1:5672"],
-    )
+from tests.support.worker_services import services
 
 
 def command(**worker: Any) -> list[str]:
@@ -40,6 +26,7 @@ def test_service_is_one_that_every_supervisor_accepts() -> None:
 
 def test_command_names_node_queues_limits_and_the_probe() -> None:
     words = command(queues=["a", "b"], concurrency=3, max_tasks_per_child=100, max_memory_per_child=200000)
+    assert not any(word.startswith("$") for word in words)
     assert words[:4] == ["/opt/rabbitry/venv/bin/celery", "-A", "shop", "worker"]
     for pair in (
         ["-n", "default@%h"],

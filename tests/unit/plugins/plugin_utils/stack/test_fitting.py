@@ -20,9 +20,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.environmen
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.application_report import Report, client_of
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import apps_topology
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import (
-    celery_worker_services,
-)
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variables import (
     celery_app_variables,
     celery_loader_variables,
@@ -30,6 +27,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
 
 from tests.support.celery_faults.library import LIB
 from tests.support.checkout import REPOSITORY
+from tests.support.worker_services import services
 from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
 
 pytestmark = pytest.mark.ci
@@ -84,9 +82,7 @@ class Fit:
         self.changes = {row["setting"]: row for row in self.app["changes"]}
         self.queues = {queue["name"]: queue["arguments"] for queue in self.plan.rabbitmq.queues}
         limits = {key: self.app[key] for key in ("longest_task", "time_limit")}
-        self.service = celery_worker_services(self.app["workers"], "/opt", "u", "g", "shop", "/e", **limits)[
-            0
-        ]
+        self.service = services(*self.app["workers"], **limits)[0]
         self.words = " ".join(self.service["command"][4:])
 
 

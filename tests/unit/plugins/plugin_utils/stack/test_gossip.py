@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_workers import arguments
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.description import stack_description
 
+from tests.support.worker_services import arguments
 from tests.unit.shared.stack.plans import ALONE, planned
 
 
