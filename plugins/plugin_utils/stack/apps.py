@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from copy import deepcopy
 from dataclasses import asdict
-from typing import Literal, TypeVar, cast
+from typing import Literal, cast
 
 from ...module_utils.checks.limits import KEPT_DEAD_LETTERS
 from ...module_utils.facts.preflight.request import BrokerLogin
@@ -24,22 +23,12 @@ from .fitting import Surroundings, fit_app, vhost_type
 
 # The label of the application when the stack has only one, without a name.
 ONLY = "app"
-# The keys that callers of the filters may leave out of an application, with the values that stand for them.
-OPTIONAL = {**entry_defaults({}), **dict.fromkeys(("broker_database", "limits_dead_letters"))}
 # Stands for the address of an application's own keys in an entry of `stack_apps`.
 OWN_KEYS = "<stack_app_redis_url>"
 # Django warns of shorter keys.
 SECRET_KEY = "length=50 chars=ascii_letters,digits"
 # The default release command of a Django project.
 MIGRATE = "python -m django migrate --noinput"
-
-
-Settings = TypeVar("Settings", bound=AppSettings)
-
-
-def with_optional_keys(app: Settings) -> Settings:
-    """Return an application that was passed to a filter, with defaults for the keys that callers may omit."""
-    return cast(Settings, {**deepcopy(OPTIONAL), **app})
 
 
 def apps(
@@ -64,7 +53,7 @@ def apps(
     ``broker_db`` the one for its tasks if Redis is the broker. ``facts`` are the defaults that
     application_facts has.
     """
-    around, one = around or Surroundings(), with_optional_keys(one)
+    around = around or Surroundings()
     only: DeclaredApp = {
         **one,
         "name": "",
@@ -288,7 +277,7 @@ def apps_topology(applications: Iterable[App], dead_letters: int = 0) -> dict[st
             dead_letters=dead_letter_limit(app, dead_letters),
             events=app["event_exchange"],
         )
-        for app in map(with_optional_keys, applications)
+        for app in applications
         if not app.get("servers_only")
     ]
     return {kind: [entry for part in parts for entry in part[kind]] for kind in KINDS}

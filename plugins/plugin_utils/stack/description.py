@@ -11,7 +11,7 @@ from ...module_utils.stack.groups import STACK_GROUPS
 from ...module_utils.stack.model_settings import Change, Client, SmokeTask
 from ..schema.app_types import App
 from ..schema.stack_types import Program, Worker
-from .apps import app_service, apps_consumer_timeout, dead_letter_limit, with_optional_keys
+from .apps import app_service, apps_consumer_timeout, dead_letter_limit
 from .brokers import BROKERS, RABBITMQ, BrokerKind
 from .celery_programs import processes
 from .celery_settings import CONSUMER_TIMEOUT
@@ -109,7 +109,6 @@ def stack_description(
     # Callers of the filter may leave these keys out.
     decisions = {"alerts": {}, "dead_letter_limit": 0, "default_logins": False, "own_logins": [], **decisions}
     hosts = [{"nodes": [], "monitors": False, "backup": False, **host} for host in hosts]
-    apps = [with_optional_keys(app) for app in apps]
     # Ansible passes the hosts in no fixed order.
     hosts = sorted(hosts, key=lambda host: (rank(host["groups"]), host["name"]))
 

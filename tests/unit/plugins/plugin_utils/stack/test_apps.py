@@ -29,7 +29,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import (
 
 from tests.unit.shared.stack.healthy_model import EVERYWHERE, HEALTHY, faults_of
 
-ONE = {key: HEALTHY[variable] for key, variable in DECISIONS.items()}
+ONE = {key: HEALTHY[variable] for key, variable in DECISIONS.items()} | {"broker_database": "separate"}
 SHOP: dict[str, Any] = {"name": "shop"}
 
 

@@ -6,6 +6,7 @@ import re
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import entry_defaults
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.apps import apps
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import broker_kind
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.description import stack_description
@@ -50,6 +51,8 @@ GIVEN: dict[str, Any] = {
 }
 WORKER = {"name": "default", "queues": ["default", "math"], "concurrency": 2}
 ONE: dict[str, Any] = {
+    **entry_defaults({}),
+    "broker_database": "separate",
     "module": "sample",
     "vhost": "a/b",
     "user": "app",
