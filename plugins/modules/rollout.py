@@ -94,10 +94,6 @@ options:
     description: Keep the release whatever becomes of its tasks.
     type: bool
     default: false
-  keep_failed:
-    description: Has no effect, since workers save failed tasks at all times.
-    type: bool
-    default: false
   keep:
     description: Number of releases to keep, including the one in use.
     type: int

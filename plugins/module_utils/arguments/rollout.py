@@ -22,7 +22,6 @@ ARGUMENTS: Spec = {
     'outcomes': {'type': 'bool', 'default': True},
     'smoke_tasks': {'type': 'list', 'elements': 'dict', 'default': []},
     'despite_failures': {'type': 'bool', 'default': False},
-    'keep_failed': {'type': 'bool', 'default': False},
     'keep': {'type': 'int', 'default': 3},
 }
 
@@ -45,5 +44,4 @@ class RolloutArguments(TypedDict):
     outcomes: bool
     smoke_tasks: list[dict[str, object]]
     despite_failures: bool
-    keep_failed: bool
     keep: int
