@@ -130,7 +130,7 @@ class Container(Local):
         if not running:
             raise StackError(f"no container of the application `{app.name}` is running", "./inv up")
         beside = running[0]
-        file, hints = docker.state(beside)["environment_file"], user_command.Hints(*self._hints())
+        file, hints = docker.state(beside).environment_file or "", user_command.Hints(*self._hints())
         words = user_command.words(file, f"{app.home}/venv", hints, "its image", command)
         groups = [f"--group-add={group}" for group in beside.attrs["HostConfig"]["GroupAdd"] or []]
         same = [f"--volumes-from={beside.id}", f"--network=container:{beside.id}", *groups]

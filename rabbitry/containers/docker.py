@@ -10,13 +10,18 @@ import threading
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import from_json
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import RECENT_DROP
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Process, ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import service_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import DockerFacts
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import (
+    Process,
+    ServiceState,
+)
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.public_state import PublicState
 from ansible_collections.rabbitry.stack.plugins.module_utils.waiting import wait_while
 
 from rabbitry.errors import StackError
@@ -24,7 +29,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import BROKER, Stack
 
 if TYPE_CHECKING:
-    from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import DockerFacts
     from docker import DockerClient
     from docker.models.containers import Container
 
@@ -37,18 +41,7 @@ BOOT = 300
 # {Docker's name of a state: the name that supervisors use}.
 STATES = {"exited": "stopped", "created": "stopped", "dead": "failed", "restarting": "starting"}
 # The state of a service without a container.
-MISSING: ServiceState = {
-    "running": False,
-    "state": "missing",
-    "enabled": False,
-    "container": "",
-    "pid": 0,
-    "since": 0,
-    "restarts": 0,
-    "reason": "it has no container",
-    "listens": [],
-    "from": [],
-}
+MISSING = ServiceState(state="missing", container="", reason="it has no container")
 
 
 def client(patience: int = PATIENCE) -> DockerClient:
@@ -117,21 +110,22 @@ def facts(environment: Environment, stack: Stack, *, logs: bool = False) -> Dock
     containers = by_service(environment, engine)
     names = [service.name for host in stack.hosts for service in host.services]
     states = {name: state(containers[name]) if name in containers else MISSING for name in names}
-    with_resting = resting.with_resting(cast(dict[str, PublicState], states), environment.state)
-    answer: DockerFacts = {"services": cast(dict[str, ServiceState], with_resting)}
-    brokers = [containers[name] for name in names if name.startswith(BROKER) and name in containers]
-    answer["broker_start"] = [line for broker in brokers for line in _recovery(broker)]
-    if logs:
-        answer["logs"] = {name: _since_start(containers[name]) for name in names if name in containers}
-        answer["ledgers"] = str(environment.state / "compose" / "ledger")
-        answer["processes"] = [
-            each for name in names if name in containers for each in _processes(containers[name])
-        ]
-    return answer
+    states = from_json.read(dict[str, ServiceState], resting.with_resting(as_data(states), environment.state))
+    own = {name: containers[name] for name in names if name in containers}
+    started = [line for name in own if name.startswith(BROKER) for line in _recovery(own[name])]
+    if not logs:
+        return DockerFacts(states, started)
+    return DockerFacts(
+        states,
+        started,
+        logs={name: _since_start(container) for name, container in own.items()},
+        processes=[process for container in own.values() for process in _processes(container)],
+        ledgers=str(environment.state / "compose" / "ledger"),
+    )
 
 
 def state(container: Container) -> ServiceState:
-    """The state of a container, with the same keys as that of a service on a host, and the container's id."""
+    """The state of a container, with the fields of a service on a host, and the container's id."""
     details = container.attrs["State"]
     health: Mapping[str, Any] = details.get("Health") or {}
     running = bool(details["Running"]) and not details["Restarting"]
@@ -140,19 +134,18 @@ def state(container: Container) -> ServiceState:
         name = "failed"
     if running and health.get("Status") in ("unhealthy", "starting"):
         name = str(health["Status"])
-    return {
-        "running": running and not details["Paused"],
-        "state": name,
-        "enabled": container.attrs["HostConfig"]["RestartPolicy"]["Name"] not in ("", "no"),
-        "pid": details["Pid"],
-        "since": _seconds(details["StartedAt"]) if running else 0,
-        "restarts": container.attrs["RestartCount"],
-        "reason": _reason(details, health),
-        "listens": sorted(_published(container)),
-        "from": [],
-        "container": container.id if running else "",
-        "environment_file": _option_value(container.attrs["Config"]["Cmd"] or [], "--environment-file"),
-    }
+    return ServiceState(
+        running=running and not details["Paused"],
+        state=name,
+        enabled=container.attrs["HostConfig"]["RestartPolicy"]["Name"] not in ("", "no"),
+        pid=details["Pid"],
+        since=_seconds(details["StartedAt"]) if running else 0,
+        restarts=container.attrs["RestartCount"],
+        reason=_reason(details, health),
+        listens=sorted(_published(container)),
+        container=container.id if running else "",
+        environment_file=_option_value(container.attrs["Config"]["Cmd"] or [], "--environment-file"),
+    )
 
 
 def _option_value(words: Sequence[str], option: str) -> str:
@@ -208,17 +201,7 @@ def _processes(container: Container) -> list[Process]:
         return []
     top = container.top(ps_args="-eo pid,user,stat,comm,args")
     return [
-        {
-            "pid": int(pid),
-            "user": user,
-            "name": name,
-            "command": command,
-            "service": container.labels[SERVICE],
-            "state": letters[0],
-            "unit": "",
-            "directory": "",
-            "files": 0,
-        }
+        Process(int(pid), user, name, command, container.labels[SERVICE], state=letters[0])
         for pid, user, letters, name, command in top["Processes"]
     ]
 
@@ -253,14 +236,14 @@ def wait_until_healthy(environment: Environment, service: str) -> None:
 
     def is_starting() -> bool:
         container.reload()
-        return state(container)["state"] == "starting" and not container.attrs["RestartCount"]
+        return state(container).state == "starting" and not container.attrs["RestartCount"]
 
     # Docker ends the state `starting` by itself, after the start period and the retries of the check.
     wait_while(is_starting, math.inf, POLL)
     now = state(container)
-    if now["state"] != "running":
-        problem = "keeps crashing" if now["restarts"] else f"is {now['state']}"
-        message = f"the container of `{service}` {problem}" + (now["reason"] and f": {now['reason']}")
+    if now.state != "running":
+        problem = "keeps crashing" if now.restarts else f"is {now.state}"
+        message = f"the container of `{service}` {problem}" + (now.reason and f": {now.reason}")
         raise StackError(message, f"./inv logs {service}", _since_start(container)[-SHOWN:])
 
 

@@ -8,7 +8,7 @@ import re
 import shutil
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.facts_section import CallersShell
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.host import CallersShell
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path import startup_files
 from ansible_collections.rabbitry.stack.plugins.module_utils.shell_path.user_files import User
@@ -43,13 +43,8 @@ def look() -> CallersShell | None:
         if (new := _path_of(user, options, inherited)) is None:
             return None
         if not shutil.which(TOOL, path=new):
-            return {
-                "user": user.name,
-                "shell": " ".join([user.shell, *options]),
-                "tool": TOOL,
-                "lacking": new,
-            }
-    return {"user": user.name, "shell": user.shell, "tool": TOOL, "lacking": None}
+            return CallersShell(user.name, " ".join([user.shell, *options]), TOOL, lacking=new)
+    return CallersShell(user.name, user.shell, TOOL, lacking=None)
 
 
 def _path_of(user: User, options: list[str], inherited: str) -> str | None:
@@ -69,7 +64,7 @@ def advice(seen: CallersShell | None) -> list[Fault]:
     """A warning with the way to a shell that finds the tool, if the present one does not."""
     if not seen:
         return []
-    if seen["lacking"] is None:
+    if seen.lacking is None:
         return [Fault(f"this shell does not find `{TOOL}`, but a new one does", "exec $SHELL -l")]
-    message = f"the shell of `{seen['user']}` does not find `{TOOL}`, and a new one will not either"
+    message = f"the shell of `{seen.user}` does not find `{TOOL}`, and a new one will not either"
     return [Fault(message, "./inv fix host/command_not_found")]

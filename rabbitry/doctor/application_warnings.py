@@ -47,7 +47,9 @@ def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Ite
         if app.vhost == stack.app.vhost
         for worker in app.workers
     }
-    evidence = _evidence(stack, {"project": project, "nodes": nodes}).for_app(stack.app, whole.apps)
+    evidence = _evidence(stack, AppFacts(project=Project.of(project), nodes=nodes)).for_app(
+        stack.app, whole.apps
+    )
     for slug, check in checks().items():
         if check.__module__ == application.__name__ and isinstance(found := check(stack, evidence), Finding):
             yield Fault(found.wrong, found.command or entries()[slug].command, found.evidence)
@@ -55,7 +57,7 @@ def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Ite
     if len(whole.brokers) > 1 and stack.app.queue_type == "quorum" and stack.app.of_another_type:
         yield Fault(cluster.without_copies(stack.app.of_another_type), cluster.WITH_PRIORITIES)
     for queue, sender in Project.of(project).sends_to.items():
-        evidence = _evidence(stack, {"sends_to": [queue], "nodes": nodes})
+        evidence = _evidence(stack, AppFacts(sends_to=[queue], nodes=nodes))
         is_consumed = any(queue in queues for queues in nodes.values())
         for finding in () if is_consumed else celery_queues.queue_not_consumed(stack, evidence):
             if finding.subject == subject_of(stack, QUEUE, queue) and stack.app.workers:
@@ -63,4 +65,4 @@ def of_project(whole: Stack, stack: Stack, project: Mapping[str, object]) -> Ite
 
 
 def _evidence(stack: Stack, facts: AppFacts) -> Evidence:
-    return Evidence("", 0, {"app": {stack.app.name: facts}}, app_name=stack.app.name)
+    return Evidence("", 0, apps={stack.app.name: facts}, app_name=stack.app.name)

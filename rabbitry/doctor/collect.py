@@ -10,14 +10,17 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TypedDict
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import SCHEMA, Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.facts_section import FailedTool
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import (
+    SCHEMA,
+    Evidence,
+    HostDocument,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import SHORT_LIFE
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.redis_replication import (
     SETTLING,
     is_settling,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import HostDocument
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry import report
@@ -62,7 +65,7 @@ def from_hosts(environment: Environment) -> StackEvidence:
     stack = current(environment)
     answers, faults = ask.all_hosts(environment, stack, "evidence.collect", ROLES)
     if (name := connect.broker_here(stack)) in answers and (facts := answers[name]["sections"].get("facts")):
-        facts["caller"] = own_shell.look() if _has_tools_on_path(facts) else None
+        facts["caller"] = as_data(own_shell.look()) if _has_tools_on_path(facts) else None
     document: SavedEvidence = {
         "schema": SCHEMA,
         "stack": json.loads(environment.stack.read_text(encoding="utf-8")),
@@ -90,12 +93,9 @@ def with_tools(environment: Environment, collected: StackEvidence) -> StackEvide
     if not hosts:
         return collected
 
-    def run(connection: Connection) -> list[FailedTool]:
+    def run(connection: Connection) -> object:
         names = [service.name for service in connection.host.services]
-        failed: list[FailedTool] = connection.call(
-            Call("facts.evidence.tools", "failing", {"services": names}), TOOLS
-        )
-        return failed
+        return connection.call(Call("facts.evidence.tools", "failing", {"services": names}), TOOLS)
 
     results = connect.each(connect.to_all(environment, collected.stack, hosts), run)
     report.warnings(results.faults)
@@ -130,12 +130,22 @@ def read(path: Path) -> StackEvidence:
         if document.get("schema") != SCHEMA:
             raise ValueError(f"schema {document.get('schema')!r} instead of {SCHEMA}")
         stack = Stack.from_data(document["stack"])
-        evidence = [Evidence.from_data(of_host) for of_host in document["evidence"]]
+        evidence = [Evidence.from_data(_as_collected_today(of_host)) for of_host in document["evidence"]]
     except FileNotFoundError as error:
         raise StackError(f"`{path}` does not exist", hint) from error
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         raise StackError(f"`{path}` is not a usable file from `doctor --save`: {error}", hint) from error
     return StackEvidence(stack, evidence, (), document)
+
+
+def _as_collected_today(document: HostDocument) -> HostDocument:
+    """Convert a host's saved document in place. Raises ValueError if most checks would lack their data."""
+    if "servers" not in document["sections"] | document["faults"]:
+        raise ValueError("it lacks the servers' figures, as those of Rabbitry 1.0.0 do")
+    for app in (document["sections"].get("app") or {}).values():
+        # Up to 1.7.0 a project that could not be examined is {}, which would pass for one without tasks.
+        app["project"] = app.get("project") or None
+    return document
 
 
 def write(collected: StackEvidence, path: Path) -> None:

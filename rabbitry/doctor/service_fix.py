@@ -79,7 +79,7 @@ def plan(entry: Entry, found: Sequence[Finding], collected: StackEvidence) -> Se
     steps: list[Step] = []
     for host in collected.evidence:
         for name, state in host.services.items():
-            if name in theirs or state["state"] == resting.STATE:
+            if name in theirs or state.state == resting.STATE:
                 continue
             asking = [one for one in found if _asks_for_restart(entry, one, host, name)]
             if not asking and not any(_asks_for_start(entry, one, host, name) for one in found):
@@ -87,10 +87,10 @@ def plan(entry: Entry, found: Sequence[Finding], collected: StackEvidence) -> Se
             if sentences := [one["why"] for one in of_service(host.differences, name, host.services)]:
                 differences[host.host] = list(dict.fromkeys([*differences.get(host.host, ()), *sentences]))
             if host.fails(name):
-                steps.append(Step(host.host, name, False, f"it is {state['state']}"))
+                steps.append(Step(host.host, name, False, f"it is {state.state}"))
             elif asking:
                 steps.append(Step(host.host, name, True, asking[0].wrong))
-            elif state["frozen"]:
+            elif state.frozen:
                 steps.append(Step(host.host, name, False, "a signal has suspended its process"))
     return ServiceFix(differences, steps)
 

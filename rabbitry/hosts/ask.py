@@ -6,8 +6,9 @@ import json
 from collections.abc import Collection, Sequence
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Status
+from ansible_collections.rabbitry.stack.plugins.module_utils import from_json
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Chosen
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import deadlines
@@ -41,7 +42,7 @@ def all_hosts(
     """Run a function that collects facts on every host. Returns the answers by host name, and the faults of
     the hosts without an answer; raises StackError when no host answers.
 
-    `collector` is one of COLLECTORS, and an answer has the type that its function returns. `roles` are the
+    `collector` is one of COLLECTORS, and an answer is the JSON of what its function returns. `roles` are the
     accounts whose passwords it needs, `app` means all applications.
     """
     document = json.loads(environment.stack.read_text(encoding="utf-8"))
@@ -92,7 +93,7 @@ def host_states(environment: Environment, stack: Stack, *, servers: bool = True)
     absent.name(environment, filter(absent.host_of, faults))
     for fault in (one for one in faults if not absent.host_of(one)):
         report.note(report.block(fault) + "\n")
-    return answers
+    return from_json.read(dict[str, Status], answers)
 
 
 def import_seconds(environment: Environment) -> float:

@@ -158,7 +158,7 @@ def histories(environment: Environment, stack: Stack) -> dict[str, ReleaseHistor
     host has the application.
     """
     application, states = stack.app.name, host_states(environment, stack, servers=False)
-    releases = {host: state["releases"] for host, state in states.items()}
+    releases = {host: state.releases for host, state in states.items()}
     found = {
         host: ReleaseHistory.read(release[application])
         for host, release in releases.items()

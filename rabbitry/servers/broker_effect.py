@@ -8,6 +8,7 @@ from http.client import HTTPException
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks import dead_letter_policies, task_routes
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.broker_objects import BrokerObjects
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.rabbitmq import VhostObjects
 
 from rabbitry.errors import Fault
 from rabbitry.servers.clients import Clients
@@ -19,13 +20,8 @@ def read(clients: Clients) -> BrokerObjects:
     """The objects in the virtual host of the clients' application. Raises Refused and OSError."""
     vhost = clients.stack.app.path
     # Statistics are seconds old; without them the list names the policy that applies now.
-    return BrokerObjects.from_answers(
-        {
-            "queues": clients.management(f"queues/{vhost}?disable_stats=true"),
-            "policies": clients.management(f"policies/{vhost}"),
-            "bindings": clients.management(f"bindings/{vhost}"),
-        }
-    )
+    paths = f"queues/{vhost}?disable_stats=true", f"policies/{vhost}", f"bindings/{vhost}"
+    return BrokerObjects.from_answers(VhostObjects(*map(clients.management, paths)))
 
 
 def route_faults(stack: Stack, objects: BrokerObjects) -> list[Fault]:

@@ -114,18 +114,18 @@ class Watch:
         """
         state, place = evidence.service(name), (evidence.host, name)
         earlier = self._earlier_restarts[place] = min(
-            self._earlier_restarts.get(place, state["restarts"]), state["restarts"]
+            self._earlier_restarts.get(place, state.restarts), state.restarts
         )
-        return state["state"] not in STARTING or state["frozen"] or state["restarts"] - earlier >= CRASHES
+        return state.state not in STARTING or state.frozen or state.restarts - earlier >= CRASHES
 
     def _pause(self, evidence: Evidence, name: str) -> float:
         """Seconds until the next look at a program; 0.0 if it needs none."""
-        state, page = evidence.service(name), evidence.status["attempts"].get(f"page {name}")
-        if not state["running"]:
+        state, page = evidence.service(name), evidence.status.attempts.get(f"page {name}")
+        if not state.running:
             return PAUSE
-        age = running_for(state["since"], evidence.time)
-        if state["restarts"] and age < SHORT_LIFE:
+        age = running_for(state.since, evidence.time)
+        if state.restarts and age < SHORT_LIFE:
             return PAUSE
         ports = {one.port for app in self.stack.apps for one in app.programs if one.service == name}
-        is_ready = not page["fault"] if page else not ports.isdisjoint(state["listens"])
+        is_ready = not page.fault if page else not ports.isdisjoint(state.listens)
         return 0.0 if is_ready else max(0.0, self.seconds - age)

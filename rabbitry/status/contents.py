@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import has_queues
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 
 from rabbitry.stack.model import COMPOSE, Stack
@@ -37,17 +36,16 @@ def broker_of(stack: Stack) -> str:
 
 def messages(overview: Overview) -> str:
     """Return a text that says how many messages the applications' queues have, and names the fullest."""
-    broker, is_alone = overview.broker_figures, len(overview.stack.apps) == 1
-    if not has_queues(overview.broker):
+    broker, is_alone = overview.broker, len(overview.stack.apps) == 1
+    if broker.queues is None:
         return "an unknown number: the broker does not answer"
-    if down := [queue["name"] for queue in broker["queues"] if queue.get("down_on")]:
+    if down := [queue.name for queue in broker.queues if queue.down_on]:
         return f"an unknown number: the node of {some(down)} is down"
     counts = {
-        queue["name"] if is_alone else f"{queue['vhost']}/{queue['name']}": queue["ready"]
-        + queue["unacknowledged"]
-        for queue in broker["queues"]
+        queue.name if is_alone else f"{queue.vhost}/{queue.name}": queue.ready + queue.unacknowledged
+        for queue in broker.queues
     }
-    counts["with a countdown"] = sum(broker["delayed"].values())
+    counts["with a countdown"] = sum(broker.delayed.values())
     full = [
         f"{name}: {counts[name]:,}" for name in sorted(counts, key=lambda one: -counts[one]) if counts[name]
     ]
@@ -56,8 +54,6 @@ def messages(overview: Overview) -> str:
 
 def keys(overview: Overview) -> str:
     """Return a text that says how many keys Redis has, or why that is unknown."""
-    if "keys" not in overview.backend:
-        return "an unknown number: Redis does not " + (
-            "tell" if overview.backend_figures["left_out"] else "answer"
-        )
-    return f"{overview.backend['keys']:,} in Redis, such as results of tasks"
+    if not overview.backend.answered:
+        return "an unknown number: Redis does not " + ("tell" if overview.backend.left_out else "answer")
+    return f"{overview.backend.keys:,} in Redis, such as results of tasks"

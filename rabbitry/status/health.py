@@ -8,7 +8,6 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence, with_broker
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.facts_section import NO_RUN, RunMark
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.flow import Flow
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import unreachable_finding
@@ -16,25 +15,19 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.cat
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.celery_queues import (
     consumed_queues,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import (
-    NO_STATUS,
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import Verdict, verdict
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.host import RunMark
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.redis import RedisAnswer
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import (
     FlowerAnswer,
     ServiceState,
-    Status,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import (
-    NO_BROKER,
-    NO_REDIS,
-    BrokerAnswer,
-    RedisAnswer,
-    has_fault,
-)
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import Verdict, verdict
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.work import Work
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import HistoryAnswer
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import BrokerAnswer
 
 from rabbitry.stack.model import BACKEND, BROKER, EPMD, App, Host, Stack, Worker
-from rabbitry.status.status_document import StatusDocument, TaskEntry, verdict_entry
+from rabbitry.status.status_document import StatusDocument, TaskEntry, reported, verdict_entry
 from rabbitry.status.work_notes import failed_chords, overlaps
 
 
@@ -54,66 +47,51 @@ class Overview:
     annotate: Callable[[Finding], Finding] = lambda finding: finding
     """Adds to a finding what the pages of known problems say about it."""
 
-    @cached_property
-    def _filled(self) -> Mapping[str, Status]:
-        return {host: NO_STATUS | state for host, state in self.states.items()}
-
     @property
     def broker(self) -> BrokerAnswer:
-        """RabbitMQ's state as a host has reported it, preferably without a fault; {} if no host has."""
-        answers = [answer for state in self._filled.values() if (answer := state["broker"])]
-        return min(answers, key=has_fault) if answers else {}
+        """RabbitMQ's state as a host has reported it, preferably without a fault; empty if no host has."""
+        answers = [answer for state in self.states.values() if (answer := state.broker)]
+        return min(answers, key=lambda one: bool(one.fault), default=BrokerAnswer())
 
     @property
     def backend(self) -> RedisAnswer:
-        """Redis' state as a host has reported it, preferably without a fault; {} if no host has."""
-        answers = [answer for state in self._filled.values() if (answer := state["backend"])]
-        return min(answers, key=has_fault) if answers else {}
-
-    @property
-    def broker_figures(self) -> BrokerAnswer:
-        """RabbitMQ's reported state, with defaults for the keys that it lacks."""
-        return NO_BROKER | self.broker
-
-    @property
-    def backend_figures(self) -> RedisAnswer:
-        """Redis' reported state, with defaults for the keys that it lacks."""
-        return NO_REDIS | self.backend
+        """Redis' state as a host has reported it, preferably without a fault; empty if no host has."""
+        answers = [answer for state in self.states.values() if (answer := state.backend)]
+        return min(answers, key=lambda one: bool(one.fault), default=RedisAnswer())
 
     @property
     def flowers(self) -> Mapping[str, FlowerAnswer]:
         """The reported state of each Flower, by the name of its service."""
-        return {name: answer for state in self._filled.values() for name, answer in state["flower"].items()}
+        return {name: answer for state in self.states.values() for name, answer in state.flower.items()}
 
     @property
     def releases(self) -> Mapping[str, Mapping[str, HistoryAnswer]]:
         """The history of deployments, by host and then by application."""
-        return {host: state["releases"] for host, state in self._filled.items()}
+        return {host: state.releases for host, state in self.states.items()}
 
     @property
     def runs_at_work(self) -> list[RunMark]:
         """Return the records of the Rabbitry commands that are changing a host right now."""
-        return [run for state in self._filled.values() if (run := NO_RUN | state["run"])["at_work"]]
+        return [state.run for state in self.states.values() if state.run.at_work]
 
     def service(self, host: str, name: str) -> ServiceState:
-        """The state of a service; {} if its host is unreachable."""
-        return self._filled.get(host, NO_STATUS)["services"].get(name, {})
+        """The state of a service; empty if its host is unreachable."""
+        return self.states.get(host, Status()).services.get(name, ServiceState())
 
     def version(self, host: Host, name: str) -> str:
         """The running or installed version of a service's program; "" when unknown."""
         if name in (BROKER, BACKEND):
-            part, kind = (
-                (self.broker_figures, "rabbitmq") if name == BROKER else (self.backend_figures, "redis")
+            version = (
+                self.broker.versions.get("rabbitmq") if name == BROKER else self.backend.versions.get("redis")
             )
-            version = part["versions"].get(kind)
         elif any(name == program.service for app in self.stack.apps for program in app.programs):
             version = ""
         elif app := self.stack.app_of(name):
             kind = "flower" if app.flower and name == app.flower.service else "celery"
-            versions = self._filled.get(host.name, NO_STATUS)["versions"].get(app.name, {})
+            versions = self.states.get(host.name, Status()).versions.get(app.name, {})
             version = versions.get(kind) or (app.celery if kind == "celery" else "")
         elif name == EPMD:
-            version = self.broker_figures["versions"].get("erlang")
+            version = self.broker.versions.get("erlang")
         else:
             version = ""
         return str(version or "")
@@ -128,23 +106,19 @@ class Overview:
         names = {name for app in others for name in (app.name, *app.services)}
 
         def rest(state: Status) -> Status:
-            broker = state["broker"]
-            return {
-                **state,
-                "releases": {name: uses for name, uses in state["releases"].items() if name not in names},
-                "flower": {name: answer for name, answer in state["flower"].items() if name not in names},
-                "broker": broker and _of_vhosts(broker, lambda vhost: vhost not in vhosts),
-            }
+            return replace(
+                state,
+                releases={name: uses for name, uses in state.releases.items() if name not in names},
+                flower={name: answer for name, answer in state.flower.items() if name not in names},
+                broker=state.broker and _of_vhosts(state.broker, lambda vhost: vhost not in vhosts),
+            )
 
-        return Overview(stack, {host: rest(state) for host, state in self._filled.items()}, others)
+        return Overview(stack, {host: rest(state) for host, state in self.states.items()}, others)
 
     def for_app(self, app: App) -> Overview:
         """The overview of one application, with only the queues and consumers of its virtual host."""
         broker = _of_vhosts(self.broker, lambda vhost: vhost == app.vhost)
-        states: dict[str, Status] = {
-            host: {**state, "broker": broker if state["broker"] else None}
-            for host, state in self._filled.items()
-        }
+        states = {host: replace(one, broker=one.broker and broker) for host, one in self.states.items()}
         return replace(self, stack=replace(self.stack, apps=(app,)), states=states)
 
     @cached_property
@@ -188,13 +162,13 @@ class Overview:
         elif not all(app.task_outcomes for app in self.stack.apps):
             found["task outcomes"] = "`stack_task_outcomes` is off"
         for flow in self._flows:
-            found |= flow.record["unseen"]
+            found |= flow.record.unseen
             # A finding already says why a server or beat tells nothing.
             found |= {} if self.findings else flow.unrecorded
-        if reason := self.broker_figures["left_out"]:
+        if reason := self.broker.left_out:
             what = "RabbitMQ's memory and other queues"
             found[what if self.stack.has_amqp else "the consumers of the queues"] = reason
-        if reason := self.backend_figures["left_out"]:
+        if reason := self.backend.left_out:
             found["the memory and persistence of Redis"] = reason
         return found
 
@@ -210,7 +184,7 @@ class Overview:
     @cached_property
     def notes(self) -> list[str]:
         """The sentences on what is no finding, but worth knowing."""
-        works = [(flow.stack, Work.of(flow.stack.app, flow.evidence)) for flow in self._flows]
+        works = [(flow.stack, flow.evidence.work(flow.stack.app)) for flow in self._flows]
         of_work = [note for work in works for notes in (failed_chords, overlaps) for note in notes(*work)]
         return [*self.not_checked, *self.long_tasks, *of_work]
 
@@ -258,7 +232,7 @@ class Overview:
                 "waited": task.hour.mean_wait,
                 "ran": task.hour.mean_run,
             }
-            for task in Work.of(app, self.judging_evidence(app)).tasks
+            for task in self.judging_evidence(app).work(app).tasks
         ]
 
     def document(self, faults_of_dev: int = 0) -> StatusDocument:
@@ -291,7 +265,7 @@ class Overview:
                     "name": service.name,
                     "description": service.description,
                     "version": self.version(host, service.name),
-                    **self.service(host.name, service.name),
+                    **reported(self.service(host.name, service.name), has_figures=host.name in self.states),
                 }
                 for host in self.stack.hosts
                 for service in host.services
@@ -308,9 +282,9 @@ class Overview:
                 for each in app.workers
             ],
             "releases": self.releases,
-            "broker": self.broker,
-            "backend": self.backend,
-            "flower": self.flowers,
+            "broker": reported(self.broker, has_figures=self.broker.answered),
+            "backend": reported(self.backend, has_figures=self.backend.answered),
+            "flower": {name: reported(answer) for name, answer in self.flowers.items()},
         }
 
 
@@ -318,11 +292,9 @@ def _of_vhosts(answer: BrokerAnswer, is_kept: Callable[[str], bool]) -> BrokerAn
     """Return RabbitMQ's reported state `answer` with only the queues, consumers and delayed tasks of the
     virtual hosts for whose names `is_kept` returns true.
     """
-    kept, filled = answer.copy(), NO_BROKER | answer
-    if filled["queues"]:
-        kept["queues"] = [queue for queue in filled["queues"] if is_kept(queue["vhost"])]
-    if filled["consumers"]:
-        kept["consumers"] = [consumer for consumer in filled["consumers"] if is_kept(consumer["vhost"])]
-    if filled["delayed"]:
-        kept["delayed"] = {vhost: count for vhost, count in filled["delayed"].items() if is_kept(vhost)}
-    return kept
+    return replace(
+        answer,
+        queues=answer.queues and [queue for queue in answer.queues if is_kept(queue.vhost)],
+        consumers=answer.consumers and [one for one in answer.consumers if is_kept(one.vhost)],
+        delayed={vhost: count for vhost, count in answer.delayed.items() if is_kept(vhost)},
+    )

@@ -6,9 +6,6 @@ import sys
 from dataclasses import replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import NO_SERVICE
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import NO_NODE
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.servers import RedisState
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import (
@@ -46,15 +43,15 @@ def _services(overview: Overview, now: float) -> Table:
     rows = []
     for host in overview.stack.hosts:
         for service in host.services:
-            state = NO_SERVICE | overview.service(host.name, service.name)
+            state = overview.service(host.name, service.name)
             cells = (
                 host.name,
                 service.name,
-                state["state"] or "unknown",
-                rough(now - state["since"]) if state["since"] else "-",
-                str(state["pid"] or "-"),
+                state.state or "unknown",
+                rough(now - state.since) if state.since else "-",
+                str(state.pid or "-"),
                 overview.version(host, service.name) or "-",
-                " ".join(map(str, state["listens"])) or "-",
+                " ".join(map(str, state.listens)) or "-",
             )
             is_down = cells[2] not in ("running", resting.STATE)
             rows.append(Row(cells, is_down or _is_wrong(overview, host.name, service.name)))
@@ -105,21 +102,21 @@ def _workers(overview: Overview, most: int) -> Table:
 
 
 def _servers(overview: Overview) -> Table:
-    broker, backend, rows = overview.broker_figures, overview.backend_figures, []
+    broker, backend, rows = overview.broker, overview.backend, []
     wrong = {finding.service for finding in overview.findings}
-    for node in (NO_NODE | figures for figures in broker["nodes"]):
-        used = f"{size(node['mem_used'])} of {size(node['mem_limit'])}"
+    for node in broker.nodes:
+        used = f"{size(node.mem_used)} of {size(node.mem_limit)}"
         # RabbitMQ tells neither without its statistics.
-        used, disk = (used, f"{size(node['disk_free'])} free") if node["mem_limit"] else ("-", "-")
-        alarms = " ".join(broker["alarms"]) or "none"
-        cells = (node["name"], alarms, used, disk) if node["running"] else (node["name"], "-", "-", "-")
-        rows.append(Row(cells, bool(broker["alarms"]) or BROKER in wrong or not node["running"]))
-    if backend["memory"]:
-        redis = RedisState.of(backend)
+        used, disk = (used, f"{size(node.disk_free)} free") if node.mem_limit else ("-", "-")
+        alarms = " ".join(broker.alarms) or "none"
+        cells = (node.name, alarms, used, disk) if node.running else (node.name, "-", "-", "-")
+        rows.append(Row(cells, bool(broker.alarms) or BROKER in wrong or not node.running))
+    if backend.answered:
+        redis = backend.memory
         limit = f" of {size(redis.maxmemory)}" if redis.maxmemory else ""
         used = f"{size(redis.used_memory)}{limit} {redis.maxmemory_policy}"
-        unsaved = f"{backend['persistence']['rdb_changes_since_last_save']} changes to save"
-        saved = "cannot save" if redis.failed_writes else unsaved
+        unsaved = f"{backend.persistence.rdb_changes_since_last_save} changes to save"
+        saved = "cannot save" if backend.failed_writes else unsaved
         rows.append(Row(("redis", "-", used, saved), BACKEND in wrong))
     return Table("Servers", ("server", "alarms", "memory", "storage"), rows)
 

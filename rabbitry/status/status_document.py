@@ -5,12 +5,20 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, TypedDict
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import FlowerAnswer, ServiceState
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import (
-    BrokerAnswer,
-    RedisAnswer,
-)
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import Verdict
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
+
+# The keys of an answer that the document has only if they apply.
+EXCEPTIONS = ("fault", "code", "status", "left_out", "drained")
+
+
+def reported(answer: object, *, has_figures: bool = False) -> dict[str, object]:
+    """The JSON of a server's answer. Without figures its defaults are left out, which might pass for some."""
+    data, blank = as_data(answer), as_data(type(answer)())
+    usual = {
+        key for key, value in data.items() if has_figures and value is not None and key not in EXCEPTIONS
+    }
+    return {key: value for key, value in data.items() if key in usual or value != blank[key]}
 
 
 class VerdictEntry(TypedDict):
@@ -72,15 +80,6 @@ class TaskEntry(TypedDict):
     ran: float | None
 
 
-class ServiceEntry(ServiceState):
-    """A service, with its state if its host has answered."""
-
-    host: str
-    name: str
-    description: str
-    version: str
-
-
 class WorkerEntry(TypedDict):
     """A worker, the queues that it declares, and those that it consumes."""
 
@@ -106,9 +105,10 @@ class StatusDocument(TypedDict):
     """The parts of `not_checked`: {what: why}."""
     long_tasks: list[str]
     tasks: list[TaskEntry]
-    services: list[ServiceEntry]
+    services: list[dict[str, object]]
+    """Each has `host`, `name`, `description` and `version`, and its state if its host has answered."""
     workers: list[WorkerEntry]
     releases: Mapping[str, Mapping[str, Mapping[str, Any]]]
-    broker: BrokerAnswer
-    backend: RedisAnswer
-    flower: Mapping[str, FlowerAnswer]
+    broker: Mapping[str, object]
+    backend: Mapping[str, object]
+    flower: Mapping[str, Mapping[str, object]]

@@ -33,8 +33,8 @@ def _is_stopped(stack: Stack, evidence: Evidence, name: str) -> bool:
     state = evidence.service(name)
     # A service may end with an error when it is told to stop. `down` also disables it, and Docker starts
     # each container again that has ended by itself.
-    was_told = stack.runs_on == COMPOSE or not state["enabled"]
-    return evidence.was_stopped(name) or (state["state"] == "failed" and was_told)
+    was_told = stack.runs_on == COMPOSE or not state.enabled
+    return evidence.was_stopped(name) or (state.state == "failed" and was_told)
 
 
 def say(stack: Stack, stopped: str) -> None:

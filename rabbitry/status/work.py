@@ -7,7 +7,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks import work
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import (
     ENTRY,
@@ -17,16 +16,16 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding impo
     subject_of,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.flow import Flow
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import INTERNAL_QUEUES
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import (
-    NO_BROKER,
-    BrokerAnswer,
-)
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import hour_in_words
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.work import Work
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import brief, rough
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.summary import TaskSummary
-from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import QueueFigures
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import (
+    INTERNAL_QUEUES,
+    BrokerAnswer,
+    Queue,
+)
 
 from rabbitry.stack.model import App
 from rabbitry.status.health import Overview
@@ -84,12 +83,12 @@ class AppWork:
     @cached_property
     def _broker(self) -> BrokerAnswer:
         """The answer that the verdict and the findings have their figures from, if that has any."""
-        judged = self._evidence.status["broker"] or NO_BROKER
-        return NO_BROKER | judged if judged.get("queues") else self.overview.broker_figures
+        judged = self._evidence.status.broker
+        return judged if judged and judged.queues else self.overview.broker
 
     @cached_property
-    def record(self) -> work.Work:
-        return work.Work.of(self.app, self._evidence)
+    def record(self) -> Work:
+        return self._evidence.work(self.app)
 
     @cached_property
     def hour(self) -> Counts:
@@ -110,31 +109,30 @@ class AppWork:
 
     @property
     def waiting(self) -> int:
-        return sum(queue["ready"] for queue in self._queues if queue["name"] != self.app.dead_letters)
+        return sum(queue.ready for queue in self._queues if queue.name != self.app.dead_letters)
 
     @property
     def has_unknown_length(self) -> bool:
         """Whether a queue is down, so that more tasks may wait than `waiting` says."""
-        return any(queue.get("down_on") for queue in self._queues)
+        return any(queue.down_on for queue in self._queues)
 
     @property
     def dead_letters(self) -> int:
         return sum(
-            queue["ready"] + queue["unacknowledged"]
+            queue.ready + queue.unacknowledged
             for queue in self._queues
-            if queue["name"] == self.app.dead_letters
+            if queue.name == self.app.dead_letters
         )
 
     @cached_property
-    def _queues(self) -> list[QueueFigures]:
+    def _queues(self) -> list[Queue]:
         """The figures of the application's queues, the fullest first, without Celery's and Rabbitry's own."""
         queues = [
             queue
-            for queue in self._broker["queues"]
-            if queue["vhost"] == self.app.vhost
-            if not queue["name"].startswith(INTERNAL_QUEUES) and not CELERYS_QUEUE.search(queue["name"])
+            for queue in self._broker.queues_of(self.app.vhost).values()
+            if not queue.name.startswith(INTERNAL_QUEUES) and not CELERYS_QUEUE.search(queue.name)
         ]
-        return sorted(queues, key=lambda queue: (-queue["ready"], queue["name"] == self.app.dead_letters))
+        return sorted(queues, key=lambda queue: (-queue.ready, queue.name == self.app.dead_letters))
 
     def _is_wrong(self, kind: str, name: str) -> bool:
         subjects = (subject_of(self._own.stack, kind, name), f"{kind}{name} of {self.app.vhost}")
@@ -155,7 +153,7 @@ class AppWork:
             return "Not checked: task outcomes, since the project has no Redis that records them."
         if not self.app.task_outcomes:
             return "Task outcomes are not recorded: `stack_task_outcomes` is off."
-        if not self.record.data:
+        if not self._flow.has_work:
             return "Task outcomes could not be read from Redis."
         return f"{hour_in_words(self.hour).capitalize()}."
 
@@ -198,37 +196,37 @@ class AppWork:
         rows = [
             Row(
                 (
-                    queue["name"],
-                    queue["type"] or "-",
+                    queue.name,
+                    queue.type or "-",
                     *(
-                        "?" if queue.get("down_on") else f"{count:,}"
-                        for count in (queue["ready"], queue["unacknowledged"], queue["consumers"])
+                        "?" if queue.down_on else f"{count:,}"
+                        for count in (queue.ready, queue.unacknowledged, queue.consumers)
                     ),
-                    seconds(waits.get(queue["name"])),
+                    seconds(waits.get(queue.name)),
                 ),
-                self._is_wrong(QUEUE, queue["name"]) or self._is_left(queue) or self._is_stalled(queue),
-                f"{self.app.vhost}/{queue['name']}",
+                self._is_wrong(QUEUE, queue.name) or self._is_left(queue) or self._is_stalled(queue),
+                f"{self.app.vhost}/{queue.name}",
             )
             for queue in self._queues
         ]
-        if delayed := self._broker["delayed"].get(self.app.vhost):
+        if delayed := self._broker.delayed.get(self.app.vhost):
             rows.insert(0, Row(("(countdown)", "-", f"{delayed:,}", "-", "-", "-")))
         head = ("queue", "type", "waiting", "taken", "consumers", "oldest")
         return Table("Queues", head, rows, head[2:], ("type",))
 
-    def _is_left(self, queue: QueueFigures) -> bool:
+    def _is_left(self, queue: Queue) -> bool:
         """Whether a queue is down, or has no consumer while a finding is about one of its workers."""
-        workers = {worker.service for worker in self.app.workers if queue["name"] in worker.queues}
+        workers = {worker.service for worker in self.app.workers if queue.name in worker.queues}
         is_named = any(finding.service in workers for finding in self.overview.findings)
-        return bool(queue.get("down_on")) or (is_named and not queue["consumers"])
+        return bool(queue.down_on) or (is_named and not queue.consumers)
 
-    def _is_stalled(self, queue: QueueFigures) -> bool:
+    def _is_stalled(self, queue: Queue) -> bool:
         """Whether a finding is about a worker for which tasks of this queue wait."""
         subjects = {finding.subject for finding in self.overview.findings}
         return any(
-            queue["name"] in (wait.queues or (wait.worker["queues"] if queue["unacknowledged"] else ()))
+            queue.name in (wait.queues or (wait.worker.queues if queue.unacknowledged else ()))
             for wait in self._flow.stalled
-            if WORKER + wait.worker["name"] in subjects
+            if WORKER + wait.worker.name in subjects
         )
 
     def schedule_table(self) -> Table:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.beat_entries import gap
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.work import Work
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.work import Work
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import brief
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import Stack

@@ -6,8 +6,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ..facts.sections.rabbitmq import VhostObjects
 from ..messages.phrases import some_names
-from .server_sections import VhostObjects
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class BrokerObjects:
                 queue.get("arguments") or {},
                 queue.get("policy") or "",
             )
-            for queue in answers["queues"]
+            for queue in answers.queues
         ]
         policies = [
             Policy(
@@ -68,11 +68,11 @@ class BrokerObjects:
                 policy["priority"],
                 policy["definition"],
             )
-            for policy in answers["policies"]
+            for policy in answers.policies
         ]
         keys = ("source", "destination_type", "destination", "routing_key", "properties_key")
         bindings = [
-            Binding(*(binding[key] for key in keys)) for binding in answers["bindings"] if binding["source"]
+            Binding(*(binding[key] for key in keys)) for binding in answers.bindings if binding["source"]
         ]
         return cls({queue.name: queue for queue in queues}, tuple(policies), tuple(bindings))
 

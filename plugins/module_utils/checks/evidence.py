@@ -6,67 +6,78 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field, replace
 from functools import cached_property
-from typing import cast
+from typing import Any, TypedDict
 
+from .. import from_json
 from ..facts.failure.facts import Access
+from ..facts.sections.host import FactsSection, System
+from ..facts.sections.rabbitmq import BrokerDetails, Login
+from ..facts.sections.redis import Lock, RedisAnswer, RedisDetails
+from ..facts.sections.services import Certificates, DailyBackup, FlowerAnswer, Process, Pulse, ServiceState
+from ..facts.sections.status import Status
+from ..facts.sections.work import Tick, Work
 from ..in_application.fact_types import AppFacts
 from ..messages.durations import running_for
 from ..records.ledger_entry import CLOSED, Difference
 from ..services import out_of_service, resting
+from ..stack.broker_figures import BrokerAnswer, Queue
 from ..stack.model import BACKEND, BROKER, App, Stack
-from . import old_files
-from .facts_section import NO_FACTS, FactsSection
 from .limits import CRASHES, SHORT_LIFE
-from .sections import (
-    NO_APP_FACTS,
-    NO_CELERY_SETTINGS,
-    NO_CERTIFICATE,
-    NO_CERTIFICATES,
-    NO_FLOWER,
-    NO_SECTIONS,
-    NO_SERVICE,
-    NO_STATUS,
-    NO_SYSTEM,
-    Certificates,
-    DailyBackup,
-    HostDocument,
-    Process,
-    Sections,
-    ServiceState,
-    Status,
-    System,
-    Tick,
-)
-from .server_sections import (
-    NO_BROKER,
-    NO_NODE_FILES,
-    NO_REDIS,
-    BrokerAnswer,
-    Lock,
-    Login,
-    NodeFiles,
-    RedisAnswer,
-    has_fault,
-    has_queues,
-)
-from .servers import BrokerState, RedisState
 
 SCHEMA = 2
+# {name of a section in a document: its field of Evidence}, where the two differ.
+FIELDS = {
+    "servers": "status",
+    "rabbitmq": "broker_details",
+    "redis": "redis_details",
+    "app": "apps",
+    "peers": "silent_peers",
+}
 # The reasons of a service whose unit systemd does not accept.
 REFUSED_UNIT = ("its unit is bad-setting", "its unit is error")
+
+
+class HostDocument(TypedDict):
+    """All that `doctor` collects on a host, as JSON. A section is absent if it was not collected, and None if
+    it does not apply to the host.
+    """
+
+    schema: int
+    host: str
+    time: float
+    seconds: float
+    sections: dict[str, Any]
+    faults: dict[str, str]
 
 
 @dataclass(frozen=True)
 class Evidence:
     """Everything that was collected on one host for the checks: service states, logs, and the answers of
-    servers and applications. Its properties give the sections of sections.py, with absent keys filled in.
+    servers and applications. A section that was not collected is empty.
     """
 
     host: str
     time: float
-    sections: Sections = field(default_factory=Sections)
-    faults: Mapping[str, str] = field(default_factory=dict)
     _: KW_ONLY
+    faults: Mapping[str, str] = field(default_factory=dict)
+    """The error of each section that failed."""
+    pulse: Pulse = field(default_factory=Pulse)
+    status: Status = field(default_factory=Status)
+    facts: FactsSection = field(default_factory=FactsSection)
+    system: System = field(default_factory=System)
+    certificates: Certificates = field(default_factory=Certificates)
+    broker_details: BrokerDetails = field(default_factory=BrokerDetails)
+    redis_details: RedisDetails = field(default_factory=RedisDetails)
+    apps: Mapping[str, AppFacts] = field(default_factory=dict)
+    logs: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    """{service: the last lines of its log}."""
+    access: Mapping[str, Access] = field(default_factory=dict)
+    """{failing service: what its account cannot do}."""
+    processes: Sequence[Process] = ()
+    """All processes of Celery, RabbitMQ and Redis."""
+    backup: DailyBackup | None = None
+    silent_peers: Mapping[str, str] = field(default_factory=dict)
+    """{other host that accepts no connection from this one: the connection's error}."""
     app_name: str = ""
     """In the evidence for one application, its name."""
     of_other_apps: frozenset[str] = frozenset()
@@ -78,9 +89,12 @@ class Evidence:
     @classmethod
     def from_status(cls, status: Status) -> Evidence:
         """Build the evidence from a host's status, as facts/evidence/status.py collects it."""
-        return cls(
-            status["host"], status["time"], {"pulse": {"services": status["services"]}, "servers": status}
-        )
+        return cls(status.host, status.time, pulse=Pulse(status.services), status=status)
+
+    @classmethod
+    def of(cls, sections: Mapping[str, object], **more: object) -> Evidence:
+        """Build the evidence from `sections`, as collectors return them or as JSON, and `more` fields."""
+        return from_json.read(cls, {FIELDS.get(name, name): one for name, one in sections.items()} | more)
 
     @classmethod
     def from_data(cls, data: object) -> Evidence:
@@ -88,12 +102,11 @@ class Evidence:
         if not isinstance(data, dict) or data.get("schema") != SCHEMA:
             schema = data.get("schema") if isinstance(data, dict) else None
             raise ValueError(f"this evidence has schema {schema!r}, not {SCHEMA}")
-        document = cast(HostDocument, data)
-        return cls(document["host"], document["time"], document["sections"], document["faults"])
+        return cls.of(data["sections"], host=data["host"], time=data["time"], faults=data["faults"])
 
     def quick(self) -> Evidence:
         """A copy with only what `status` and the watcher collect: service states and servers' figures."""
-        return Evidence(self.host, self.time, {"pulse": self._all["pulse"], "servers": self._all["servers"]})
+        return Evidence(self.host, self.time, pulse=self.pulse, status=self.status)
 
     def for_app(self, app: App, apps: Sequence[App]) -> Evidence:
         """A copy of the evidence for checking the application `app`; `apps` are all of the stack's."""
@@ -106,83 +119,20 @@ class Evidence:
             database=app.db if len(apps) > 1 else None,
         )
 
-    def with_status(self, changes: Status) -> Evidence:
-        """The evidence with these keys of its section `servers` replaced."""
-        status = self._all["servers"] or Status()
-        return replace(self, sections={**self.sections, "servers": status | changes})
-
-    @cached_property
-    def _all(self) -> Sections:
-        return NO_SECTIONS | self.sections
-
     @property
-    def has_status(self) -> bool:
-        """Whether the evidence has the servers' figures; an evidence file of version 1.0.0 lacks them."""
-        return bool(self._all["servers"])
-
-    @cached_property
-    def status(self) -> Status:
-        """The servers' figures (the section `servers`); its `time` is when the servers were queried."""
-        return NO_STATUS | Status(time=self.time) | (self._all["servers"] or Status())
-
-    @cached_property
-    def facts(self) -> FactsSection:
-        """The host's facts that preflight also collects, such as listening ports and changes since `up`."""
-        return NO_FACTS | (self._all["facts"] or NO_FACTS)
-
-    @cached_property
-    def system(self) -> System:
-        """The facts of the machine: its clock, disks, kernel settings, SELinux and Homebrew."""
-        return NO_SYSTEM | (self._all["system"] or NO_SYSTEM)
-
-    @cached_property
-    def certificates(self) -> Certificates:
-        """The certificates of this host's servers."""
-        given = NO_CERTIFICATES | (self._all["certificates"] or NO_CERTIFICATES)
-        return {
-            **given,
-            "served": {name: NO_CERTIFICATE | served for name, served in given["served"].items()},
-        }
-
-    @property
-    def backup(self) -> DailyBackup | None:
-        """The state of this host's daily backups: the newest, the next, and any fault; None if it
-        makes none.
-        """
-        return self._all["backup"]
-
-    @property
-    def silent_peers(self) -> Mapping[str, str]:
-        """The other hosts that accept no connection from this one, as {host: the connection's error}."""
-        return self._all["peers"] or {}
-
-    @property
-    def access(self) -> Mapping[str, Access]:
-        """What the accounts of the failing services cannot do, by service."""
-        return self._all["access"] or {}
-
-    @property
-    def processes(self) -> Sequence[Process]:
-        """All processes of Celery, RabbitMQ and Redis."""
-        return self._all["processes"] or ()
-
-    @cached_property
     def app(self) -> AppFacts:
         """The facts from importing the application that is being checked; only `fault` if that gave none."""
-        facts = NO_APP_FACTS | (self._all["app"] or {}).get(self.app_name, NO_APP_FACTS)
-        if facts["fault"]:
-            return {**NO_APP_FACTS, "fault": facts["fault"]}
-        return {**facts, "conf": NO_CELERY_SETTINGS | facts["conf"]}
+        return self.apps.get(self.app_name) or AppFacts()
 
     @property
     def has_app_facts(self) -> bool:
         """Whether the facts of the application that is being checked were collected on this host."""
-        return bool((self._all["app"] or {}).get(self.app_name)) and not self.app["fault"]
+        return self.app_name in self.apps and not self.app.fault
 
     @cached_property
     def services(self) -> Mapping[str, ServiceState]:
         """The states of this host's services by name, except those stopped for `dev` or maintenance."""
-        return {name: state for name, state in self._states.items() if name not in self.resting}
+        return {name: state for name, state in self.pulse.services.items() if name not in self.resting}
 
     @property
     def has_deployed_settings(self) -> bool:
@@ -192,114 +142,81 @@ class Evidence:
         return not self.drift("stack_settings")
 
     def service(self, name: str) -> ServiceState:
-        """The state of a service; NO_SERVICE if it is not on this host, or stopped for `dev` or
-        maintenance.
-        """
-        return self.services.get(name, NO_SERVICE)
+        """The state of a service; empty if it is not on this host, or stopped for `dev` or maintenance."""
+        return self.services.get(name) or ServiceState()
 
     @cached_property
     def resting(self) -> frozenset[str]:
         """The names of the services that are stopped on purpose: while `dev` replaces them, or for
         maintenance.
         """
-        return frozenset(name for name, state in self._states.items() if state["state"] == resting.STATE)
+        return frozenset(name for name, state in self.pulse.services.items() if state.state == resting.STATE)
 
     def is_developers(self, app: App) -> bool:
         """Whether a developer runs the application's workers, in place of the stack's services."""
         return app.servers_only or not self.resting.isdisjoint(app.services)
 
     @cached_property
-    def _states(self) -> Mapping[str, ServiceState]:
-        pulse = self._all["pulse"]
-        return {name: NO_SERVICE | state for name, state in pulse["services"].items()} if pulse else {}
-
-    @cached_property
     def marks(self) -> out_of_service.Marks:
         """The hosts that are in maintenance."""
-        return out_of_service.Marks(out_of_service.absences(self.status["maintenance"]))
+        return out_of_service.Marks(self.status.maintenance)
 
     @cached_property
-    def broker(self) -> BrokerState:
-        """The broker as this host sees it."""
-        return BrokerState.of(self.status["broker"] or {}, self._full_broker)
-
-    @cached_property
-    def broker_details(self) -> BrokerAnswer:
-        """The details of RabbitMQ that only `doctor` collects, such as users and connections. If the
-        management API failed, only the fault, the node's files and the logins are filled in.
-        """
-        answer = NO_BROKER | self._full_broker
-        if not has_fault(self._full_broker):
-            return answer
-        return {
-            **NO_BROKER,
-            "fault": answer["fault"],
-            "status": answer["status"],
-            "node": answer["node"],
-            "login": answer["login"],
-        }
-
-    @cached_property
-    def _full_broker(self) -> BrokerAnswer:
-        return old_files.broker_from_full(self._all["rabbitmq"] or {})
+    def broker(self) -> BrokerAnswer:
+        """The broker's quick answer, which `status` collects too; the details if that is missing or late."""
+        quick = self.status.broker or BrokerAnswer()
+        is_late = not (quick.answered or quick.status)
+        return self.broker_details if is_late and self.broker_details.answered else quick
 
     @property
-    def node_files(self) -> NodeFiles:
-        """The name, cookie, data and settings of this host's RabbitMQ node."""
-        return NO_NODE_FILES | self.broker_details["node"]
+    def every_queue(self) -> Sequence[Queue]:
+        """The broker's queues; for `doctor` also those for countdowns and of other virtual hosts."""
+        return self.broker_details.queues or self.broker.queues or ()
 
     @property
     def login(self) -> Login | None:
         """The result of logging in to RabbitMQ as the application being checked; None if not tried."""
-        return self.broker_details["login"].get(self.app_name)
+        return self.broker_details.login.get(self.app_name)
 
-    @cached_property
-    def redis(self) -> RedisState:
-        """The state of this host's Redis, or of the managed Redis."""
-        return RedisState.of(self.status["backend"] or {}, self._full_redis)
-
-    @cached_property
-    def redis_details(self) -> RedisAnswer:
-        """The details of Redis that only `doctor` collects, such as settings and locks. If Redis failed, only
-        `group`, the answers of the replicas and sentinels, is filled in.
+    @property
+    def redis(self) -> RedisAnswer:
+        """The quick answer of this host's or the managed Redis; the details if that is missing, or alone
+        has failed.
         """
-        answer = NO_REDIS | self._full_redis
-        return {**NO_REDIS, "group": answer["group"]} if has_fault(self._full_redis) else answer
-
-    @cached_property
-    def _full_redis(self) -> RedisAnswer:
-        return old_files.redis_from_full(self._all["redis"] or {})
+        quick = self.status.backend
+        return quick if quick and not (quick.fault and self.redis_details.answered) else self.redis_details
 
     @property
     def locks(self) -> list[Lock]:
         """The celery_once locks; with several applications, only those of the one being checked."""
-        return [lock for lock in self.redis_details["locks"] if self.database in (None, lock["database"])]
+        return [lock for lock in self.redis_details.locks if self.database in (None, lock.database)]
 
-    def ticks(self, stack: Stack) -> list[Tick] | None:
+    def ticks(self, stack: Stack) -> Sequence[Tick] | None:
         """The last ticks (heartbeat tasks) of the beats of the application being checked; None unless this
         host is the one that checks them.
         """
-        if self.has_status:
-            ticks = self.status["ticks"] if self.speaks_for(stack) else {}
-        else:
-            ticks = old_files.ticks(self._full_redis, self.host)
+        ticks = self.status.ticks if self.speaks_for(stack) else {}
         return ticks.get(self.app_name, []) if ticks else None
 
     @property
     def flower_page(self) -> int:
         """The HTTP status of the application's Flower for a request without a login; 0 without an answer."""
-        return self.system["flower"].get(self.app_name, 0)
+        return self.system.flower.get(self.app_name, 0)
 
     def flower_fault(self, service: str) -> str:
         """Why a Flower of this host fails its health check; "" if it passes, or has shown a page."""
-        answer = NO_FLOWER | self.status["flower"].get(service, NO_FLOWER)
-        if not answer["healthy"]:
+        answer = self.status.flower.get(service) or FlowerAnswer()
+        if answer.healthy is False:
             return f"{service} reports that it is not healthy"
-        return "" if self.flower_page else answer["fault"]
+        return "" if self.flower_page else answer.fault
 
     def idle(self, vhost: str, queue: str) -> float:
         """Seconds in which a queue's workers have ended no task while others wait, as the watcher counted."""
-        return self.status["idle"].get(vhost, {}).get(queue, 0.0)
+        return self.status.queue_history.idle.get(vhost, {}).get(queue, 0.0)
+
+    def work(self, app: App) -> Work:
+        """An application's task statistics and schedule; empty if they were not read."""
+        return self.status.work.get(app.name) or Work()
 
     def speaks_for(self, stack: Stack) -> bool:
         """Whether this host is the one that checks queues, alarms and beat for the whole stack. That is the
@@ -317,7 +234,7 @@ class Evidence:
 
     def runs(self, service: str) -> bool:
         """Whether the service belongs on this host and its process runs."""
-        return self.service(service)["running"]
+        return self.service(service).running
 
     def fails(self, service: str) -> bool:
         """Whether the service belongs on this host and does not run, or crashes again and again."""
@@ -326,18 +243,18 @@ class Evidence:
     def crashes(self, service: str) -> bool:
         """Whether the service ends soon after each start; true also while its process runs for a moment."""
         state = self.service(service)
-        is_young = running_for(state["since"], self.time) < SHORT_LIFE
-        is_started = state["state"] in ("running", "starting", "crashing")
-        return is_started and is_young and state["restarts"] >= CRASHES
+        is_young = running_for(state.since, self.time) < SHORT_LIFE
+        is_started = state.state in ("running", "starting", "crashing")
+        return is_started and is_young and state.restarts >= CRASHES
 
     def was_stopped(self, service: str) -> bool:
         """Whether a user stopped the service: no problem of the host leaves it in that state."""
         state = self.service(service)
-        return state["state"] == "stopped" and state["reason"] not in REFUSED_UNIT
+        return state.state == "stopped" and state.reason not in REFUSED_UNIT
 
     def log(self, service: str) -> tuple[str, ...]:
         """The last lines of the service's last start, oldest first; after a crash also of the one before."""
-        return tuple((self._all["logs"] or {}).get(service, ()))
+        return tuple(self.logs.get(service, ()))
 
     def last_line(self, service: str, pattern: str) -> str:
         """The last line of the service's log that matches `pattern`, "" without one."""
@@ -347,10 +264,10 @@ class Evidence:
     @cached_property
     def differences(self) -> list[Difference]:
         """What differs from the declared state, without what a failing server could not be asked."""
-        is_silent = self.fails(BROKER) or self.service(BROKER)["state"] == "starting" or self.broker.fault
+        is_silent = self.fails(BROKER) or self.service(BROKER).state == "starting" or self.broker.fault
         unasked: tuple[str, ...] = ("definitions", "plugins") if is_silent else ()
         unasked += ("settings",) if self.fails(BACKEND) else ()
-        return [one for one in self.facts["drift"] if one["kind"] not in (CLOSED, *unasked)]
+        return [one for one in self.facts.drift if one["kind"] not in (CLOSED, *unasked)]
 
     def drift(self, name: str = "", *kinds: str) -> tuple[str, ...]:
         """Sentences on what was changed on this host since `up`, filtered by the changed things' name and
@@ -361,7 +278,7 @@ class Evidence:
         """
         return tuple(
             change["why"]
-            for change in self.facts["drift"]
+            for change in self.facts.drift
             if re.search(name, str(change["name"])) and change["kind"] in (kinds or (change["kind"],))
         )
 
@@ -377,14 +294,12 @@ def with_gone_hosts(evidence: Sequence[Evidence]) -> list[Evidence]:
         for name, why in silent.items()
         if name not in answered and all(name in host.silent_peers for host in evidence)
     }
-    return [host.with_status({"gone": gone}) if gone and host.has_status else host for host in evidence]
+    return [replace(host, status=replace(host.status, gone=gone)) if gone else host for host in evidence]
 
 
 def with_broker(evidence: Sequence[Evidence]) -> list[Evidence]:
     """Copy the broker's answer into the evidence of each host that did not query the broker itself."""
-    answers = [host.status["broker"] for host in evidence]
-    shared = next(filter(has_queues, answers), None)
+    shared = next((one for host in evidence if (one := host.status.broker) and one.answered), None)
     return [
-        host.with_status({"broker": shared}) if shared and not answer else host
-        for host, answer in zip(evidence, answers, strict=True)
+        replace(host, status=replace(host.status, broker=host.status.broker or shared)) for host in evidence
     ]

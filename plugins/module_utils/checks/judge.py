@@ -228,8 +228,8 @@ def _with_cause(symptom: Finding, cause: Finding, *, names_host: bool) -> Findin
 
 def with_all_releases(evidence: Sequence[Evidence]) -> list[Evidence]:
     """Copy into each host's evidence which releases all the hosts have in use."""
-    in_use = {name: releases for host in evidence for name, releases in host.status["in_use"].items()}
-    return [host.with_status({"in_use": in_use}) if host.has_status else host for host in evidence]
+    in_use = {name: releases for host in evidence for name, releases in host.status.in_use.items()}
+    return [replace(host, status=replace(host.status, in_use=in_use)) for host in evidence]
 
 
 def _each(found: Finding | list[Finding] | None) -> Iterator[Finding]:

@@ -38,9 +38,6 @@ RARE_ENTRY = 290.0
 # Queues, tasks or entries of one application that get a finding each; others follow when those are fixed.
 MOST_FINDINGS = 20
 
-# Beginnings of the names of internal queues, for tasks with a countdown and for Rabbitry's own tasks.
-INTERNAL_QUEUES = ("celery_delayed_", "rabbitry.")
-
 
 def dead_letter_bytes(limit: int) -> int:
     """The size limit in bytes of a dead-letter queue that may hold `limit` messages; at least 1 GiB."""

@@ -6,15 +6,16 @@ import math
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
+from ..facts.sections.work import Work
 from ..messages.durations import brief
 from ..messages.phrases import counted, some, some_names
 from ..outcomes.counts import Counts
 from ..outcomes.overdue import overdue_after
 from ..outcomes.record_format import PROCESS_KILLED
+from ..outcomes.stranded import Stranded
 from ..rabbitmq.objects import CONVERTING
 from .flow import Flow, return_time, tasks_wait
-from .sections import Stranded
-from .work import Work, dead_letters
+from .work import dead_letters
 
 STATES = FINDINGS, BAD_ENDS, NOT_CHECKED, NOTHING_WRONG = (
     "findings",
@@ -45,16 +46,14 @@ class Tally:
     @classmethod
     def of(cls, flows: Sequence[Flow]) -> Tally:
         """Add up the records of the applications, of which each has a Flow."""
-        works = [Work.of(flow.stack.app, flow.evidence) for flow in flows]
+        works = [flow.evidence.work(flow.stack.app) for flow in flows]
         tasks = [task for work in works for task in work.tasks]
         lost = [run for work in works for run in work.unfinished.lost if not run.starts]
         last = [one.periods[-1] for one in tasks if one.periods and not (one.hour.ended or one.hour.bad)]
         judged = [flow for flow in flows if not flow.stack.alerts.ignores(flow.stack.app.dead_letters)]
         return cls(
             hour=sum((task.hour for task in tasks), Counts()),
-            is_recorded=any(
-                work.data and flow.stack.app.task_outcomes for flow, work in zip(flows, works, strict=True)
-            ),
+            is_recorded=any(flow.has_work and flow.stack.app.task_outcomes for flow in flows),
             lost=sum(run.why != PROCESS_KILLED for run in lost),
             running=sum(len(work.unfinished.running) for work in works),
             overdue=sum(map(_overdue, flows, works)),
@@ -101,9 +100,7 @@ class Verdict:
 def verdict(flows: Sequence[Flow], findings: int, unseen: Collection[str] = ()) -> Verdict:
     """Judge a stack by its tally, its number of findings, and the parts that could not be checked."""
     tally = Tally.of(flows)
-    is_counted = all(
-        flow.stack.app.task_outcomes and Work.of(flow.stack.app, flow.evidence).data for flow in flows
-    )
+    is_counted = all(flow.stack.app.task_outcomes and flow.has_work for flow in flows)
     if findings:
         state, head = FINDINGS, counted(findings, "finding")
     elif not tally.is_clean:
@@ -152,14 +149,14 @@ def _longest_wait(flows: Sequence[Flow]) -> str:
     if down := [queue.name for flow in flows for queue in flow.task_queues if queue.down_on]:
         return f"an unknown number of tasks wait in {some_names(down, 3)}"
     ages = [age.seconds for flow in flows for age in flow.ages.values()]
-    ages += [one["seconds"] for flow in flows for one in flow.record["stranded"]]
+    ages += [one["seconds"] for flow in flows for one in flow.record.stranded]
     if any(ages):
         return f"longest wait {brief(max(ages))}"
     if ages:
         return ""
     if delayed := sum(flow.delayed for flow in flows):
         return f"{tasks_wait(delayed)} for a countdown"
-    queues = (queue for flow in flows for queue in flow.evidence.broker.queues)
+    queues = (queue for flow in flows for queue in flow.evidence.broker.queues or ())
     if any(queue.ready and queue.name.startswith(CONVERTING) for queue in queues):
         return ""
     return "no task waits" if any(flow.task_queues for flow in flows) else ""

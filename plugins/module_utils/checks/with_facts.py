@@ -45,7 +45,7 @@ def facts_of(finding: Finding, services: Sequence[str], stack: Stack, evidence: 
         differences=_differences(finding, service, stack, evidence),
         access=access,
         more=f"./inv logs {service}",
-        is_retried=evidence.service(service)["state"] not in ("stopped", "failed"),
+        is_retried=evidence.service(service).state not in ("stopped", "failed"),
     )
 
 
@@ -90,5 +90,5 @@ def is_shown(finding: Finding, others: Sequence[Finding], evidence: Evidence) ->
     text = "\n".join(line for one in here for line in (one.wrong, *one.evidence, *one.facts))
     folders = tuple(f"{one['name']}/" for one in evidence.differences if one["why"] in text)
     untold = {one["why"] for one in evidence.differences if not f"{one['name']}/".startswith(folders)}
-    untold |= {one["message"] for one in evidence.facts["additions"] if one["message"] not in text}
+    untold |= {one["message"] for one in evidence.facts.additions if one["message"] not in text}
     return untold.isdisjoint((finding.wrong, *finding.evidence))

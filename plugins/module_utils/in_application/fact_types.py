@@ -116,32 +116,35 @@ class Project:
         return cls(**cast(Any, known))
 
 
-class CelerySettings(TypedDict):
+@dataclass(frozen=True)
+class CelerySettings:
     """The settings of Celery that are collected; None where the application has none."""
 
-    accept_content: Sequence[str] | None
-    task_serializer: str | None
-    task_default_queue: str | None
-    task_ignore_result: bool | None
-    task_acks_late: bool | None
-    timezone: str | None
-    enable_utc: bool | None
-    worker_concurrency: int | None
-    worker_prefetch_multiplier: int | None
-    worker_pool: str | None
-    worker_enable_remote_control: bool | None
-    worker_max_tasks_per_child: int | None
-    broker_heartbeat: float | None
+    accept_content: Sequence[str] | None = None
+    task_serializer: str | None = None
+    task_default_queue: str | None = None
+    task_ignore_result: bool | None = None
+    task_acks_late: bool | None = None
+    timezone: str | None = None
+    enable_utc: bool | None = None
+    worker_concurrency: int | None = None
+    worker_prefetch_multiplier: int | None = None
+    worker_pool: str | None = None
+    worker_enable_remote_control: bool | None = None
+    worker_max_tasks_per_child: int | None = None
+    broker_heartbeat: float | None = None
 
 
-class UrlVariable(TypedDict):
+@dataclass(frozen=True)
+class UrlVariable:
     """A URL in the environment, without its password, and the password's characters that need encoding."""
 
     url: str
     unquoted: list[str]
 
 
-class OverdueTask(TypedDict):
+@dataclass(frozen=True)
+class OverdueTask:
     """A task that runs beyond its own time limit, in a pool that does not end it; times are seconds."""
 
     node: str
@@ -151,58 +154,54 @@ class OverdueTask(TypedDict):
     limit: float
 
 
-class CommonFacts(TypedDict, total=False):
-    """An application's environment, settings, tasks and connections, as facts.py finds them. The keys from
-    `main` on are absent if it cannot be imported.
+@dataclass
+class AppFacts:
+    """An application's environment, settings, tasks and connections, as facts.py finds them. The fields from
+    `main` on are empty if it cannot be imported.
     """
 
-    python: str
-    packages: dict[str, str]
-    shadows: list[str]
+    fault: str = ""
+    """Why no facts could be collected."""
+    python: str = ""
+    packages: Mapping[str, str] = field(default_factory=dict)
+    shadows: Sequence[str] = ()
     """Files that hide a package."""
-    variables: dict[str, UrlVariable]
-    results_chosen: bool
+    variables: Mapping[str, UrlVariable] = field(default_factory=dict)
+    results_chosen: bool = False
     """Whether its environment sets the result backend, see celery_app_results."""
-    hostname: str
+    hostname: str = ""
     """As in the names of its nodes."""
-    error: str
+    error: str = ""
     """Why it cannot be imported, or ""."""
-    unread: str
+    mixed: Sequence[str] = ()
+    """Sentences about old setting names among new ones."""
+    unread: str = ""
     """Why a part of the facts of an imported application is missing, or ""."""
-    main: str
-    broker: str
-    backend: str | None
+    main: str = ""
+    broker: str = ""
+    backend: str | None = None
     """Like `broker` a URL without a password, "" for none."""
-    conf: CelerySettings
-    tasks: list[str]
-    schedule: dict[str, str]
+    conf: CelerySettings = field(default_factory=CelerySettings)
+    ignored: Sequence[str] = ()
+    """Sentences about settings without effect."""
+    tasks: Sequence[str] = ()
+    schedule: Mapping[str, str] = field(default_factory=dict)
     """{entry: task}."""
-    project: Mapping[str, object]  # the fields of a Project
-    sends_to: list[str]
-    broker_error: str
-    backend_error: str
+    project: Project | None = None
+    sends_to: Sequence[str] = ()
+    broker_error: str = ""
+    backend_error: str = ""
     """Like `broker_error` why it cannot connect, or ""."""
-    nodes: Mapping[str, Sequence[str]] | None
-    """{worker that answers: its queues}; absent without a connection to the broker."""
-    idle_with_countdowns: dict[str, int]
+    nodes: Mapping[str, Sequence[str]] | None = None
+    """{worker that answers: its queues}; None without a connection to the broker."""
+    idle_with_countdowns: Mapping[str, int] = field(default_factory=dict)
     """{worker that runs nothing: tasks that it holds for later}."""
-    overdue: list[OverdueTask]
+    overdue: Sequence[OverdueTask] = ()
 
 
-class PrintedFacts(CommonFacts, total=False):
-    """An application's facts as facts.py prints them. `ignored` are settings without effect, and `mixed` are
-    old setting names used among new ones.
-    """
+@dataclass
+class PrintedFacts(AppFacts):
+    """What facts.py prints: also the settings of which the collector makes `ignored` and `mixed`."""
 
-    ignored: list[dict[str, str]]
-    mixed: list[dict[str, str]]
-
-
-class AppFacts(CommonFacts, total=False):
-    """An application's facts as the checks read them. `ignored` and `mixed` are sentences about its settings,
-    and `fault` says why no facts could be collected.
-    """
-
-    ignored: list[str]
-    mixed: list[str]
-    fault: str
+    ignored_settings: Sequence[dict[str, str]] = ()
+    old_settings: Sequence[dict[str, str]] = ()

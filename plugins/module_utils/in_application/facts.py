@@ -16,11 +16,12 @@ import traceback
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import is_dataclass
 from pathlib import Path
-from typing import Any, TypeVar, cast
+from typing import Any, TypeVar
 
 from ..messages.masking import WHOLE_URL, without_password
-from .fact_types import CelerySettings, OverdueTask, PrintedFacts, Project
+from .fact_types import CelerySettings, OverdueTask, PrintedFacts, Project, UrlVariable
 from .late_handlers import imported_app
 from .old_broker import left_behind
 from .project import project_facts
@@ -66,35 +67,33 @@ def environment_facts() -> PrintedFacts:
         folder for folder in sys.path if folder and "site-packages" not in folder and "/python3" not in folder
     ]
     urls = {name: os.environ.get(name, "") for name in ("CELERY_BROKER_URL", "CELERY_RESULT_BACKEND")}
-    return {
-        "python": sys.version.split()[0],
-        "packages": packages,
-        "shadows": [
+    return PrintedFacts(
+        python=sys.version.split()[0],
+        packages=packages,
+        shadows=[
             str(path)
             for place in dict.fromkeys([str(Path.cwd()), *places])
             for name in SHADOWED
             for path in (Path(place, f"{name}.py"), Path(place, name, "__init__.py"))
             if os.access(path, os.F_OK)
         ],
-        "variables": {
-            name: {"url": _shown(url), "unquoted": unquoted_characters(url)} for name, url in urls.items()
-        },
-        "results_chosen": bool({"CELERY_RESULT_BACKEND", "RABBITRY_RESULT_BACKEND"} & set(os.environ)),
-        "hostname": socket.gethostname(),
-    }
+        variables={name: UrlVariable(_shown(url), unquoted_characters(url)) for name, url in urls.items()},
+        results_chosen=bool({"CELERY_RESULT_BACKEND", "RABBITRY_RESULT_BACKEND"} & set(os.environ)),
+        hostname=socket.gethostname(),
+    )
 
 
 def add_settings(found: PrintedFacts, app: Any) -> None:
     conf = app.conf
-    found["main"] = app.main
-    found["broker"], found["backend"] = map(_shown, (conf.broker_url, conf.result_backend))
-    found["conf"] = cast(CelerySettings, {name: conf.get(name) for name in CelerySettings.__annotations__})
-    found["ignored"] = ignored_settings(app)
-    found["tasks"] = sorted(name for name in app.tasks if not name.startswith("celery."))
-    found["schedule"] = {name: str(entry.get("task")) for name, entry in (conf.beat_schedule or {}).items()}
+    found.main = app.main
+    found.broker, found.backend = map(_shown, (conf.broker_url, conf.result_backend))
+    found.conf = CelerySettings(*map(conf.get, CelerySettings.__annotations__))
+    found.ignored_settings = ignored_settings(app)
+    found.tasks = sorted(name for name in app.tasks if not name.startswith("celery."))
+    found.schedule = {name: str(entry.get("task")) for name, entry in (conf.beat_schedule or {}).items()}
     facts = project_facts(app)
-    found["project"] = facts and facts | {"left_behind": left_behind(app)}
-    found["sends_to"] = sorted(Project.of(found["project"]).sends_to)
+    found.project = Project.of(facts | {"left_behind": left_behind(app)}) if facts else None
+    found.sends_to = sorted(found.project.sends_to if found.project else ())
 
 
 def connect(app: Any) -> tuple[Any, str]:
@@ -174,7 +173,7 @@ def add_work(found: PrintedFacts, app: Any, connection: Any, names: Sequence[str
     countdown tasks, and which tasks run beyond a time limit that their pool does not enforce.
     """
     held, active = (replies(app, connection, command, names, list) for command in ("scheduled", "active"))
-    found["idle_with_countdowns"] = {
+    found.idle_with_countdowns = {
         node: len(tasks) for node, tasks in held.items() if tasks and active.get(node) == []
     }
     overdue = beyond_limits(app, active, time.time())
@@ -183,7 +182,7 @@ def add_work(found: PrintedFacts, app: Any, connection: Any, names: Sequence[str
     unlimited = {
         node for node, answer in stats.items() if "pool" in answer and "processes" not in answer["pool"]
     }
-    found["overdue"] = [task for task in overdue if task["node"] in unlimited]
+    found.overdue = [task for task in overdue if task.node in unlimited]
 
 
 def add_nodes(found: PrintedFacts, app: Any, connection: Any, expected: Sequence[str]) -> None:
@@ -193,20 +192,20 @@ def add_nodes(found: PrintedFacts, app: Any, connection: Any, expected: Sequence
 
     def ask() -> None:
         try:
-            found["nodes"] = answering = nodes(app, connection, expected)
+            found.nodes = answering = nodes(app, connection, expected)
             if answering:
                 add_work(found, app, connection, [node.partition("@")[0] for node in answering])
             # Close the connections properly: the broker logs those that just end.
             connection.release()
             app.pool.force_close_all()
         except Exception as error:
-            found["unread" if "nodes" in found else "broker_error"] = in_one_line(error)
+            setattr(found, "broker_error" if found.nodes is None else "unread", in_one_line(error))
 
     asking = threading.Thread(target=ask, daemon=True)
     asking.start()
     asking.join(PATIENCE)
-    if asking.is_alive() and "nodes" not in found:
-        found["broker_error"] = f"the broker did not accept a message within {PATIENCE:g} s"
+    if asking.is_alive() and found.nodes is None:
+        found.broker_error = f"the broker did not accept a message within {PATIENCE:g} s"
 
 
 def add_imported(found: PrintedFacts, app: Any, workers: Sequence[str]) -> None:
@@ -216,22 +215,22 @@ def add_imported(found: PrintedFacts, app: Any, workers: Sequence[str]) -> None:
     try:
         add_settings(found, app)
     except Exception as error:
-        found["unread"] = in_one_line(error)
-    connection, found["broker_error"] = connect(app)
-    found["backend_error"] = backend_error(app)
+        found.unread = in_one_line(error)
+    connection, found.broker_error = connect(app)
+    found.backend_error = backend_error(app)
     if connection:
         add_nodes(found, app, connection, workers)
 
 
 def main(module: str, *workers: str) -> None:
-    found: PrintedFacts = {**environment_facts(), "error": ""}
+    found = environment_facts()
     try:
         add_imported(found, imported_app(module), workers)
     except BaseException as error:
-        found["error"] = in_one_line(error) or type(error).__name__
-        if "Cannot mix new" in found["error"]:
-            found["mixed"] = old_settings()
-    print(json.dumps(found, default=str), flush=True)
+        found.error = in_one_line(error) or type(error).__name__
+        if "Cannot mix new" in found.error:
+            found.old_settings = old_settings()
+    print(json.dumps(found, default=lambda one: vars(one) if is_dataclass(one) else str(one)), flush=True)
     os._exit(0)  # a thread may still wait for the broker
 
 

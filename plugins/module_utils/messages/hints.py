@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, TypedDict
 
 # Commands that work on no stack, and so take no environment.
 WITHOUT_STACK = ("bench", "explain", "init", "lint", "molecule", "new", "render", "test")
@@ -18,6 +18,19 @@ CHOOSES_ENVIRONMENT = re.compile(r" (?:--env|-e|--inventory|-i)[ =]")
 REMARK = re.compile(r"""(?<!\w)'[^']*'|"(?:\\.|[^"\\])*"|`[^`]*`|\\.|\s+#\)? (?P<remark>.*)""")
 # A Mac's zsh knows no comments, and would run the backticks in a remark. `)` makes it refuse the whole line.
 MARK = "#)"
+
+
+class Note(TypedDict):
+    """A sentence for the user, and the command that helps."""
+
+    message: str
+    hint: str
+
+
+class ProcessNote(Note, total=False):
+    """A message with a hint for the user; `pid` is set when it is about one process."""
+
+    pid: int
 
 
 def printed(hint: str, indent: int = 0) -> str:

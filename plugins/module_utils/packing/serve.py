@@ -24,7 +24,7 @@ PYTHON = (3, 11)
 def as_data(value: Any) -> Any:
     """Convert a dataclass to a dict, or a path to a string, for `json.dumps(default=…)`."""
     if dataclasses.is_dataclass(value):
-        return {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
+        return {one.name.removesuffix("_"): getattr(value, one.name) for one in dataclasses.fields(value)}
     return os.fspath(value)
 
 

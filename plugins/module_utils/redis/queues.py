@@ -9,7 +9,7 @@ from contextlib import suppress
 from datetime import datetime
 from typing import Any, NamedTuple
 
-from ..stack.broker_figures import BrokerFigures, ConsumerFigures, QueueFigures
+from ..stack.broker_figures import BrokerAnswer, Consumer, Queue
 from ..stack.model_settings import Client
 from .client import Refused, Session
 
@@ -40,45 +40,44 @@ class Taken(NamedTuple):
         return max(self.time, self.eta)
 
 
-def count_tasks_and_consumers(redis: Session, apps: Iterable[Mapping[str, Any]]) -> BrokerFigures:
-    """Count the tasks and consumers of the applications' queues in a Redis broker. Returns {"queues",
-    "delayed", "consumers"}, in the same form as for RabbitMQ.
+def count_tasks_and_consumers(redis: Session, apps: Iterable[Mapping[str, Any]]) -> BrokerAnswer:
+    """Count the tasks and consumers of the applications' queues in a Redis broker. The answer has
+    the same form as RabbitMQ's.
 
-    Where Redis does not list its clients, "left_out" stands for "consumers", and declared workers count.
+    Where Redis does not list its clients, `left_out` stands for `consumers`, and declared workers count.
     """
-    found: BrokerFigures = {"queues": [], "delayed": {}}
+    found = BrokerAnswer()
+    found.queues = []
     try:
         clients = [_pairs(line) for line in str(redis.call("CLIENT", "LIST")).splitlines()]
-        found["consumers"] = []
+        found.consumers = []
     except Refused:
         clients = None
-        found["left_out"] = "Redis refuses CLIENT LIST, so the consumers shown are the inventory's workers"
+        found.left_out = "Redis refuses CLIENT LIST, so the consumers shown are the inventory's workers"
     for app in apps:
         redis.call("SELECT", str(app["broker_db"]))
         if clients is None:
             consumed = [name for worker in app["workers"] for name in (*worker["queues"], TICKS)]
         else:
             consumers = list(_consumers(app, clients))
-            found["consumers"] += consumers
-            consumed = [consumer["queue"] for consumer in consumers]
+            found.consumers = [*(found.consumers or ()), *consumers]
+            consumed = [consumer.queue for consumer in consumers]
         keys = Client(**app.get("client", {}))
         held, delayed = unacknowledged(redis, keys.held)
-        found["delayed"][app["vhost"]] = delayed
-        found["queues"] += [
-            {
-                "vhost": app["vhost"],
-                "name": name,
-                "type": "",
-                "ready": sum(int(str(redis.call("LLEN", key))) for key in keys.lists(name)),
-                "unacknowledged": held.get(name, 0),
-                "consumers": consumed.count(name),
-            }
+        found.delayed[app["vhost"]] = delayed
+        found.queues += [
+            Queue(app["vhost"], name, "", length(redis, keys, name), held.get(name, 0), consumed.count(name))
             for name in [*app["queues"], TICKS]
         ]
     return found
 
 
-def undeclared(redis: Session, app: Mapping[str, Any]) -> list[QueueFigures]:
+def length(redis: Session, keys: Client, queue: str) -> int:
+    """How many tasks wait in a queue of the selected database, which has a list for each priority."""
+    return sum(int(str(redis.call("LLEN", key))) for key in keys.lists(queue))
+
+
+def undeclared(redis: Session, app: Mapping[str, Any]) -> list[Queue]:
     """Count the tasks and consumers of the queues in an application's Redis database that have tasks, but
     that the application does not declare.
 
@@ -93,14 +92,7 @@ def undeclared(redis: Session, app: Mapping[str, Any]) -> list[QueueFigures]:
     others = max(0, len(_waiting(redis, app["broker_db"])) - len(app["workers"]))
     held, _ = unacknowledged(redis, keys.held)
     return [
-        {
-            "vhost": app["vhost"],
-            "name": name,
-            "type": "",
-            "ready": ready,
-            "unacknowledged": held.get(name, 0),
-            "consumers": others or int(name in held),
-        }
+        Queue(app["vhost"], name, "", ready, held.get(name, 0), others or int(name in held))
         for name, ready in lengths.items()
     ]
 
@@ -162,7 +154,7 @@ def _readers(database: int, clients: Iterable[Mapping[str, str]]) -> list[Mappin
     return [client for client in clients if (client["db"], client["cmd"]) == (str(database), "brpop")]
 
 
-def _consumers(app: Mapping[str, Any], clients: Iterable[Mapping[str, str]]) -> Iterable[ConsumerFigures]:
+def _consumers(app: Mapping[str, Any], clients: Iterable[Mapping[str, str]]) -> Iterable[Consumer]:
     """Yield a consumer for each connected worker and each queue from which it takes tasks.
 
     A worker's connection has its name. Where Celery is too old for that, each may wait for all queues.
@@ -174,7 +166,7 @@ def _consumers(app: Mapping[str, Any], clients: Iterable[Mapping[str, str]]) -> 
         own = queues.get(one["name"].partition("@")[0], ()) if named else app["queues"]
         for queue in [*own, TICKS] if own else ():
             peer = int(one["addr"].rpartition(":")[2])
-            yield {"vhost": app["vhost"], "queue": queue, "peer": peer, "prefetch": 0}
+            yield Consumer(app["vhost"], queue, peer)
 
 
 def unacknowledged(redis: Session, key: str) -> tuple[dict[str, int], int]:

@@ -2,83 +2,99 @@
 
 from __future__ import annotations
 
-from typing import TypedDict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+# Beginnings of the names of internal queues, for tasks with a countdown and for Rabbitry's own tasks.
+INTERNAL_QUEUES = ("celery_delayed_", "rabbitry.")
 
 
-class _QueueCounts(TypedDict):
-    vhost: str
-    name: str
-    type: str
-    """It is "" if unknown."""
-    ready: int
-    unacknowledged: int
-    consumers: int
-
-
-class QueueFigures(_QueueCounts, total=False):
-    """A queue with its numbers of messages and consumers. `leader`, `members` and `online` are the nodes of a
-    quorum queue.
+@dataclass
+class Queue:
+    """A queue with its numbers of messages and consumers; `type` is "" if unknown. `leader`, `members` and
+    `online` are the nodes of a quorum queue.
     """
 
-    for_tasks: bool
-    """False if it needs no consumer; only asked where messages wait without one."""
-    expires: bool
+    vhost: str = ""
+    name: str = ""
+    type: str = ""
+    ready: int = 0
+    unacknowledged: int = 0
+    consumers: int = 0
+    for_tasks: bool = True
+    """False if it needs no consumer, as that of dead letters; only asked where messages wait without one."""
+    expires: bool = False
     """Whether its messages leave by themselves; asked where `for_tasks` is."""
-    bytes: int
+    bytes: int = 0
     """Of the messages' bodies; only asked for dead letters that have a limit."""
-    down_on: str
+    down_on: str = ""
     """The node of a queue that is down. Its numbers are unknown then, and stand as 0."""
-    leader: str
-    members: list[str]
-    online: list[str]
+    leader: str = ""
+    members: Sequence[str] = ()
+    online: Sequence[str] = ()
+
+    @property
+    def has_tasks(self) -> bool:
+        """Whether it is for the application's tasks. A stream is not: it keeps messages that were read."""
+        return self.for_tasks and self.type != "stream" and not self.name.startswith(INTERNAL_QUEUES)
 
 
-class ConsumerFigures(TypedDict):
+@dataclass(frozen=True)
+class Consumer:
     """A consumer of a queue."""
 
     vhost: str
     queue: str
-    peer: int | str
-    """The source port of its connection: 0 while that is unknown, a word for a shovel."""
-    prefetch: int
+    peer: int | str = 0
+    """The source port of its connection: 0 while RabbitMQ's statistics lack that, a word for a shovel."""
+    prefetch: int = 0
 
 
-class _NodeNumbers(TypedDict):
+@dataclass(frozen=True)
+class Node:
+    """A node of RabbitMQ, with sizes in bytes and `uptime` in milliseconds; an unknown number is 0."""
+
     name: str
-    running: bool
-    being_drained: bool
-    mem_used: int
-    mem_limit: int
-    disk_free: int
-    disk_free_limit: int
-    fd_used: int
-    fd_total: int
-    uptime: int
-
-
-class NodeFigures(_NodeNumbers, total=False):
-    """A node of RabbitMQ, with sizes in bytes and `uptime` in milliseconds.
-
-    RabbitMQ has a word in place of a number that it does not know.
-    """
-
-    partitions: list[str]
-    """The nodes that went on without it; only in the full answer."""
-    alarms: list[str]
+    running: bool = True
+    being_drained: bool = False
+    mem_used: int = 0
+    mem_limit: int = 0
+    disk_free: int = 0
+    disk_free_limit: int = 0
+    fd_used: int = 0
+    fd_total: int = 0
+    uptime: int = 0
+    partitions: Sequence[str] = ()
+    """The nodes that went on without it."""
+    alarms: Sequence[str] = ()
     """Those of the broker's alarms that this node has raised."""
 
 
-class BrokerFigures(TypedDict, total=False):
-    """A broker's statistics: nodes, queues, consumers and alarms. A key is absent if the broker does not
-    report it.
-    """
+@dataclass
+class BrokerAnswer:
+    """The result of querying a broker: its figures, or a `fault` with the HTTP `status`."""
 
-    versions: dict[str, str]
-    alarms: list[str]
-    nodes: list[NodeFigures]
-    queues: list[QueueFigures]
-    delayed: dict[str, int]
+    versions: Mapping[str, str] = field(default_factory=dict)
+    alarms: Sequence[str] = ()
+    nodes: Sequence[Node] = ()
+    queues: list[Queue] | None = None
+    """None if the broker has not listed them."""
+    delayed: dict[str, int] = field(default_factory=dict)
     """{vhost: tasks that wait for their time}."""
-    consumers: list[ConsumerFigures]
-    left_out: str
+    consumers: list[Consumer] | None = None
+    """None if the broker does not tell who consumes."""
+    left_out: str = ""
     """Why some figures are missing."""
+    fault: str = ""
+    status: int = 0
+    drained: bool = False
+    """Whether this host's node is."""
+
+    @property
+    def answered(self) -> bool:
+        """Whether the broker has listed its queues, even if there are none."""
+        return self.queues is not None
+
+    def queues_of(self, vhost: str) -> dict[str, Queue]:
+        """The queues of a virtual host by their names."""
+        return {queue.name: queue for queue in self.queues or () if queue.vhost == vhost}

@@ -72,7 +72,7 @@ class TrialResult(TypedDict):
     targets: dict[str, str]
 
 
-# What stands for absent keys, see checks/sections.py.
+# What stands for absent keys, as in `(NO_REPORT | report)["state"]`; with `get` mypy accepts a misspelt key.
 NO_REPORT: Report = {
     "watched": False, "state": "missing", "verb": "", "sees": [], "told": [], "messages": [], "targets": [],
     "queues": {},

@@ -9,7 +9,6 @@ from pathlib import Path
 from socketserver import TCPServer
 from typing import NamedTuple
 
-from ..checks import work
 from ..checks.flow import Flow
 from ..checks.verdict import STATES, verdict
 from ..outcomes.record import BOUNDS, Total
@@ -76,24 +75,24 @@ def _of_host(look: Look, findings: Iterable[Alert], seen: Mapping[str, float]) -
     for finding in findings:
         yield Sample("rabbitry_finding", {"slug": finding.slug, "host": host, "service": finding.subject}, 1)
     for name, state in look.services.items():
-        yield Sample("rabbitry_service_up", {"host": host, "service": name}, state["state"] == "running")
+        yield Sample("rabbitry_service_up", {"host": host, "service": name}, state.state == "running")
     for name, moment in seen.items():
         yield Sample("rabbitry_worker_seen_timestamp_seconds", {"host": host, "service": name}, moment)
-    for app, ticks in servers["ticks"].items():
+    for app, ticks in servers.ticks.items():
         if ticks:
             yield Sample(
-                "rabbitry_beat_tick_timestamp_seconds", {"app": app}, max(tick["time"] for tick in ticks)
+                "rabbitry_beat_tick_timestamp_seconds", {"app": app}, max(tick.time for tick in ticks)
             )
-    if used := look.evidence.redis.used_memory:
+    if used := look.evidence.redis.memory.used_memory:
         yield Sample("rabbitry_redis_memory_bytes", {"host": host}, used)
-    for app, release in servers["in_use"].get(host, {}).items():
+    for app, release in servers.in_use.get(host, {}).items():
         yield Sample("rabbitry_release", {"host": host, "app": app, "release": release[:8]}, 1)
     yield Sample("rabbitry_look_timestamp_seconds", {"host": host}, look.time)
 
 
 def _of_app(stack: Stack, look: Look) -> Iterator[Sample]:
     app = stack.app
-    recorded, waits = work.Work.of(app, look.evidence), Flow(stack, look.evidence).waits
+    recorded, waits = look.evidence.work(app), Flow(stack, look.evidence).waits
     for total in recorded.totals:
         yield from _of_task({"app": app.name, "task": total.task}, total)
     down = {name for name, queue in look.evidence.broker.queues_of(app.vhost).items() if queue.down_on}

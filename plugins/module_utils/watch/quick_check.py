@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ..checks.evidence import Evidence
-from ..checks.sections import ServiceState, Status
 from ..facts.evidence import hosts, status
 from ..facts.evidence.question import Question
+from ..facts.sections.services import ServiceState
+from ..facts.sections.status import Status
 from ..records import current_run
 from .settings import Settings
 
@@ -37,13 +38,13 @@ class Look:
     def silent(self) -> list[str]:
         """The sources of evidence that this poll has asked in vain."""
         seen = self.evidence
-        lacks_record = seen.status["flow"] and not seen.status["work"]
+        lacks_record = seen.status.flow and not seen.status.work
         faults = {"broker": seen.broker.fault, "redis": seen.redis.fault, "record": lacks_record}
         return [source for source, fault in faults.items() if fault]
 
     def state(self, service: str) -> str:
         """The state of a service, such as `running`; "" if it is not on this host."""
-        return self.evidence.service(service)["state"]
+        return self.evidence.service(service).state
 
 
 def take(settings: Settings, memory: status.Memory | None = None) -> Look:
@@ -52,26 +53,22 @@ def take(settings: Settings, memory: status.Memory | None = None) -> Look:
     """
     question, command = settings.question, command_at_work(current_run.last())
     services = status.services(settings.services)
-    answer: Status = {
-        "host": settings.host,
-        "services": services,
-        **status.servers(question, memory, services),
-    }
+    answer = replace(status.servers(question, memory, services), host=settings.host, services=services)
     if len(question.stack.hosts) > 1 and question.stack.apps:
         # During a deployment the releases differ for a good reason.
-        answer |= _other_hosts(question, {} if command else answer["in_use"][settings.host])
+        answer = _with_other_hosts(answer, question, {} if command else answer.in_use[settings.host])
     evidence = Evidence.from_status(answer)
     return Look(evidence, command or ("maintenance" if evidence.marks.pauses(settings.host) else ""))
 
 
-def _other_hosts(question: Question, releases: Mapping[str, str]) -> Status:
-    """Exchange heartbeats with the other hosts; returns which hosts are gone, and the releases of those with
+def _with_other_hosts(answer: Status, question: Question, releases: Mapping[str, str]) -> Status:
+    """Exchange heartbeats with the other hosts; adds which hosts are gone, and the releases of those with
     a recent heartbeat.
     """
     notes = hosts.exchange(question, releases)
     in_use = {name: note["releases"] for name, note in (notes or {}).items() if note["age"] <= hosts.FRESH}
     silence = 0 if notes is None else hosts.FRESH
-    return {"gone": hosts.gone_hosts(question, notes), "silent_for": silence, "in_use": in_use}
+    return replace(answer, gone=hosts.gone_hosts(question, notes), silent_for=silence, in_use=in_use)
 
 
 def command_at_work(run: current_run.Run) -> str:

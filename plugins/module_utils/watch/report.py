@@ -25,7 +25,7 @@ def report(file: Path = FILE, state: Path = STATE) -> Report:
     found = judge_of(settings.model).findings([seen.evidence])
     return {
         "watched": True,
-        "state": status.services([SERVICE])[SERVICE]["state"],
+        "state": status.services([SERVICE])[SERVICE].state,
         "verb": seen.verb,
         "sees": [
             {

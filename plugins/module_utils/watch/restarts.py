@@ -51,7 +51,7 @@ class Restarts:
         for name in services:
             self.times.setdefault(name, []).append(look.time)
             state = look.services[name]
-            pid = state["pid"] if state["frozen"] else 0
+            pid = state.pid if state.frozen else 0
             threading.Thread(target=restart, args=(name, pid), daemon=True).start()
         return dict.fromkeys(services, "the watcher is restarting it")
 

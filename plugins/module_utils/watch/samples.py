@@ -6,9 +6,8 @@ import json
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from ..checks.limits import INTERNAL_QUEUES
-from ..checks.servers import Queue
 from ..host import files
+from ..stack.broker_figures import INTERNAL_QUEUES, Queue
 from ..stack.model import Stack
 from .quick_check import Look
 
@@ -41,7 +40,7 @@ class Samples:
         declared = {(app.vhost, queue) for app in stack.apps for queue in app.queues}
         counts = {
             f"{queue.vhost}/{queue.name}": (queue.ready + queue.unacknowledged, queue.consumers)
-            for queue in look.evidence.broker.queues
+            for queue in look.evidence.broker.queues or ()
             if (queue.vhost, queue.name) in declared or _has_stray_tasks(queue, stack)
             if not queue.down_on
         }

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from ...module_utils.checks import limits
+from ...module_utils.stack.broker_figures import INTERNAL_QUEUES
 from ...module_utils.stack.model import App, FlowerEndpoint, Stack
 
 # Queues that no check expects a consumer of: delayed tasks, ticks, dead letters.
-INTERNAL = "|".join(f"{start.replace('.', '[.]')}.*" for start in limits.INTERNAL_QUEUES)
+INTERNAL = "|".join(f"{start.replace('.', '[.]')}.*" for start in INTERNAL_QUEUES)
 IDLE = f'queue!~"{INTERNAL}|.*[.]dead"'
 DEAD = 'queue=~".*[.]dead"'
 SOURCE = {"type": "prometheus", "uid": "${source}"}

@@ -86,15 +86,13 @@ def doctor(
         if celery_dead_letters.SLUG in chosen:
             _mention_dead_letters(collected)
     if not slug and not from_ and not collected.stack.found:
-        has_vendor = any(host.facts["vendor"] for host in collected.evidence)
+        has_vendor = any(host.facts.vendor for host in collected.evidence)
         report.warnings(pins.ended(environment, datetime.now(UTC).date(), has_vendor=has_vendor))
         logged = (line for host in collected.evidence for line in host.log(BROKER))
         report.warnings(default_logins.refused_guest(collected.stack, logged))
-        callers = (host.facts["caller"] for host in collected.evidence)
+        callers = (host.facts.caller for host in collected.evidence)
         # For the others there is a finding.
-        report.warnings(
-            own_shell.advice(next((one for one in callers if one and one["lacking"] is None), None))
-        )
+        report.warnings(own_shell.advice(next((one for one in callers if one and one.lacking is None), None)))
     if not findings:
         return 0
     return BLIND if all(finding.blind for finding in findings) else FAULT

@@ -86,9 +86,9 @@ def _changing(environment: Environment, overview: Overview) -> list[str]:
     if own := at_work.changes(environment):
         return [change.command for change in own]
     runs = overview.runs_at_work
-    for who in sorted({f"`{run['verb']}` of `{run['user']}` on `{run['machine']}`" for run in runs}):
+    for who in sorted({f"`{run.verb}` of `{run.user}` on `{run.machine}`" for run in runs}):
         at_work.say(who)
-    return sorted({run["verb"] for run in runs})
+    return sorted({run.verb for run in runs})
 
 
 def faults_of(overview: Overview) -> list[Fault]:

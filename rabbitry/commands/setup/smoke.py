@@ -9,7 +9,6 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import NO_STATUS
 
 from rabbitry import report
 from rabbitry.ansible.current_model import current
@@ -82,7 +81,7 @@ def _stopped(environment: Environment, there: Reach) -> str:
     with suppress(StackError):  # the checks say what they can
         whole = Stack.load(environment.stack)
         others, states = scope.other_apps(environment, whole), host_states(environment, whole, servers=False)
-        evidence = [Evidence.from_status(NO_STATUS | state) for state in states.values()]
+        evidence = [Evidence.from_status(state) for state in states.values()]
         return stopped.subject(whole.without_apps(others), evidence, others)
     return ""
 

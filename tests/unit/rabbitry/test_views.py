@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch import metrics, service
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import Look
@@ -18,11 +17,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check i
 from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.model import Stack
-from rabbitry.status.health import Overview
 from rabbitry.status.page import Page
 from tests.unit.shared.evidence.quick import BEAT, JUDGE, NOW, WORKER, broker, quick, settings, with_queue
 from tests.unit.shared.evidence.task_record import BROKEN, TASK, USUAL, entry, failed, work
-from tests.unit.shared.evidence.typed import host_evidence
+from tests.unit.shared.evidence.typed import host_evidence, overview_of, status_evidence, with_sections
 from tests.unit.shared.stack.stack_document import document
 
 # The last one is of no release: it is judged because the plan has it.
@@ -73,7 +71,7 @@ FAULTS: dict[str, tuple[dict[str, Any], list[str]]] = {
     ),
     "a worker is frozen": ({"services": {WORKER: {**HUNG, "frozen": True}}}, ["celery/worker_frozen"]),
     "a worker hangs": ({"services": {WORKER: HUNG}}, ["celery/no_answer"]),
-    "a worker ends no task": ({"idle": {"app": {"default": 400.0}}}, ["celery/no_answer"]),
+    "a worker ends no task": ({"queue_history": {"idle": {"app": {"default": 400.0}}}}, ["celery/no_answer"]),
     "a worker left a queue with tasks": ({"answer": broker(5, 0)}, [UNCONSUMED]),
     "a worker left an empty queue": ({"answer": broker(0, 0)}, [UNCONSUMED]),
     "tasks in an undeclared queue": ({"answer": with_queue("celery", ready=41)}, [UNCONSUMED]),
@@ -152,7 +150,7 @@ def test_all_views_agree(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
         services = {one: {} for one in MORE} | given.get("services", {})
         return quick(seconds, **{**given, "services": services})
 
-    overview = Overview(STACK, {"localhost": answer()})
+    overview = overview_of(STACK, {"localhost": answer()})
     printed = json.loads(json.dumps(overview.document()))
     page = str(Page(overview, status.faults_of(overview), NOW))
 
@@ -163,7 +161,7 @@ def test_all_views_agree(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(metrics, "workers_seen", lambda look: {})
     watcher = service.Watcher(replace(settings(), stack=PLAN), tmp_path, lambda _: ())
     for second in range(0, 400, 100):
-        watcher.step(Look(Evidence.from_status(answer(second))))
+        watcher.step(Look(status_evidence(answer(second))))
     sent = [one for message in service.history(tmp_path) for one in message["findings"]]
 
     views = {
@@ -228,18 +226,18 @@ def test_all_views_have_the_command_of_the_cause(
 ) -> None:
     given, sections, wanted = CAUSES[name]
     seen = quick(**given)
-    evidence = Evidence("localhost", NOW, {**Evidence.from_status(seen).sections, **sections})
+    evidence = with_sections(status_evidence(seen), **sections)
     collected = StackEvidence(JUDGE.stack, [evidence], (), {})
     (command,) = [one.command for one in doctor.examine(collected, doctor.choose(()))]
     assert command.startswith(wanted)
 
     monkeypatch.setattr(status.collect, "from_hosts", lambda _: collected)
-    overview = status._with_causes(None, Overview(JUDGE.stack, {"localhost": seen}))
+    overview = status._with_causes(None, overview_of(JUDGE.stack, {"localhost": seen}))
     assert {one.hint for one in status.faults_of(overview)} == {command}
 
     monkeypatch.setattr(metrics, "workers_seen", lambda look: {})
     watcher = service.Watcher(settings(), tmp_path, lambda _: findings_beyond_polls(JUDGE, evidence))
     for second in (0, 100, 200, 5 * 3600):
-        watcher.step(Look(Evidence.from_status(quick(second, **given))))
+        watcher.step(Look(status_evidence(quick(second, **given))))
     sent = {(one["state"], one["command"]) for told in service.history(tmp_path) for one in told["findings"]}
     assert sent == {("new", command), ("again", command)}

@@ -52,11 +52,6 @@ PLACES = {
 }
 
 
-def _project(evidence: Evidence) -> Project | None:
-    facts = evidence.app["project"]
-    return Project.of(facts) if facts else None
-
-
 def _first(sentences: Sequence[str], remedy: str) -> Finding:
     """Combine `sentences` on problems of one kind into one finding: the first is its message, the others are
     its evidence, and `remedy` is its command.
@@ -71,7 +66,7 @@ def _importing(modules: Sequence[str]) -> str:
 
 def no_tasks(stack: Stack, evidence: Evidence) -> Finding | None:
     """The workers import no task of the project."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project or project.routes or not stack.app.workers:
         return None
     wrong = f"the workers of `{stack.app.module}` have none of the project's tasks"
@@ -84,7 +79,7 @@ def no_tasks(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def unknown_task(stack: Stack, evidence: Evidence) -> Finding | None:
     """The schedule, beat's table or a route names a task that no worker has."""
-    project = _project(evidence)
+    project = evidence.app.project
     unknown = [task for task in project.unknown if _is_lost(stack, evidence, task)] if project else []
     if not project or not unknown:
         return None
@@ -112,13 +107,13 @@ def _is_lost(stack: Stack, evidence: Evidence, task: UnknownTask) -> bool:
         return False
     if any(task["queue"] in worker.queues for worker in stack.app.workers):
         return True
-    consumed = {queue for queues in (evidence.app["nodes"] or {}).values() for queue in queues}
+    consumed = {queue for queues in (evidence.app.nodes or {}).values() for queue in queues}
     return not (task["queue"] in consumed or (task["is_foreign"] and task["is_sent_by_name"]))
 
 
 def eager(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application has `task_always_eager` on, so its tasks run in the sender and never reach a worker."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project or not project.is_eager:
         return None
     return Finding(
@@ -130,7 +125,7 @@ def task_never_runs(stack: Stack, evidence: Evidence) -> Finding | None:
     """A task's code can never run, because it is a coroutine or a generator, or its `self` does not fit
     `bind`.
     """
-    project = _project(evidence)
+    project = evidence.app.project
     defects = {task: DEFECTS[kind] for task, kind in project.defects.items()} if project else {}
     if not defects:
         return None
@@ -140,7 +135,7 @@ def task_never_runs(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def rate_limit(stack: Stack, evidence: Evidence) -> Finding | None:
     """Tasks that wait for their rate limit fill a worker's prefetch, so that it takes no others."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project:
         return None
     held: dict[str, tuple[Worker, str]] = {}
@@ -163,7 +158,7 @@ def rate_limit(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def long_countdown(stack: Stack, evidence: Evidence) -> Finding | None:
     """The code has a countdown that is longer than RabbitMQ lets a worker hold a task."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project:
         return None
     seconds = math.ceil(project.countdown)
@@ -181,12 +176,11 @@ def long_countdown(stack: Stack, evidence: Evidence) -> Finding | None:
 def full_of_countdowns(stack: Stack, evidence: Evidence) -> Finding | None:
     """A worker is idle while tasks wait, because tasks with a countdown or an ETA fill its prefetch."""
     app = evidence.app
-    idle, queues = app["idle_with_countdowns"], evidence.broker.queues_of(stack.app.vhost)
+    idle, queues = app.idle_with_countdowns, evidence.broker.queues_of(stack.app.vhost)
     for name in stack.app.queues:
-        consumers = [node for node, consumed in (app["nodes"] or {}).items() if name in consumed]
+        consumers = [node for node, consumed in (app.nodes or {}).items() if name in consumed]
         if not consumers or name not in queues or not all(node in idle for node in consumers):
             continue
-        # By the total, since files of earlier releases do not tell the two numbers apart.
         waiting = queues[name].ready + queues[name].unacknowledged - sum(idle[node] for node in consumers)
         if queues[name].ready and waiting > 0:
             return Finding(
@@ -198,7 +192,7 @@ def full_of_countdowns(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def table_unused(stack: Stack, evidence: Evidence) -> Finding | None:
     """The project has django-celery-beat, but beat uses another scheduler and ignores its periodic tasks."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project or not project.is_table_unused or not stack.app.beat:
         return None
     return Finding(
@@ -211,7 +205,7 @@ def pool_setting(stack: Stack, evidence: Evidence) -> Finding | None:
     """A worker's pool ignores a time or process limit of the application, or the memory limit is
     too small.
     """
-    project = _project(evidence)
+    project = evidence.app.project
     if not project:
         return None
     found: dict[str, str] = {}
@@ -236,7 +230,7 @@ def pool_setting(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def solo_heartbeat(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's `broker_heartbeat` makes RabbitMQ deliver the long task of a solo worker again."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project or not stack.has_amqp:
         return None
     sentences = [
@@ -252,7 +246,7 @@ def solo_heartbeat(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def bad_entry(stack: Stack, evidence: Evidence) -> Finding | None:
     """A schedule entry has arguments that its task refuses or an hour and no minute, or is never added."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project or not project.bad_entries or not stack.app.beat:
         return None
     sentences = [BAD_ENTRIES[entry["kind"]][0].format(**entry) for entry in project.bad_entries]
@@ -261,7 +255,7 @@ def bad_entry(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def shared_cache(stack: Stack, evidence: Evidence) -> Finding | None:
     """A cache has the Redis database of the tasks or of their results, and clearing it empties that."""
-    project, app = _project(evidence), stack.app
+    project, app = evidence.app.project, stack.app
     held = {str(app.broker_db): "waiting tasks"} if not stack.has_amqp else {}
     held[str(app.db)] = "results, unfinished chords and Rabbitry's records"
     sentences = [
@@ -283,7 +277,7 @@ def shared_cache(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application cannot connect or log in to a database, cache or Redis that its settings name."""
-    project = _project(evidence)
+    project = evidence.app.project
     failed = [address for address in project.addresses if address["error"]] if project else []
     faults = [address_fault(stack.app.module, address) for address in failed]
     if not faults:
@@ -294,7 +288,7 @@ def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def left_behind(stack: Stack, evidence: Evidence) -> Finding | None:
     """Tasks wait at the project's own address of its broker, and the workers have another one."""
-    project = _project(evidence)
+    project = evidence.app.project
     if not project or not project.left_behind:
         return None
     return Finding(left_behind_fault(stack.app.module, project.old_broker, project.left_behind).message)
@@ -303,7 +297,7 @@ def left_behind(stack: Stack, evidence: Evidence) -> Finding | None:
 def variable_replaced(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's import replaces variables that the stack sets."""
     names: dict[str, list[str]] = {}
-    for name, file in (_project(evidence) or Project()).replaced_variables.items():
+    for name, file in (evidence.app.project or Project()).replaced_variables.items():
         names.setdefault(file, []).append(f"`{name}`")
     sentences = [
         f"`{file}` overrides variables that the stack sets for `{stack.app.module}`: {', '.join(its)}"
@@ -315,7 +309,7 @@ def variable_replaced(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application uses another database than the one that the stack gives it."""
-    project, app = _project(evidence), stack.app
+    project, app = evidence.app.project, stack.app
     if project and project.other_database:
         return Finding(
             f"`{app.module}` uses the database `{project.other_database}`, and not that of DATABASE_URL",

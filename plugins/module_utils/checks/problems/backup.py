@@ -17,16 +17,16 @@ LATE = 3600.0
 def overdue(stack: Stack, evidence: Evidence) -> Finding | None:
     """The backup of today, or a still earlier one, was not made."""
     found = evidence.backup
-    if not found or evidence.time - found["due"] < LATE:
+    if not found or evidence.time - found.due < LATE:
         return None
-    last = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(found["newest"]))
-    wrong = f"the daily backup is overdue: the last one is {f'of {last}' if found['newest'] else 'missing'}"
+    last = time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime(found.newest))
+    wrong = f"the daily backup is overdue: the last one is {f'of {last}' if found.newest else 'missing'}"
     return Finding(wrong, tuple(evidence.log(SERVICE)[-1:]), service=SERVICE)
 
 
 def unreadable(stack: Stack, evidence: Evidence) -> Finding | None:
     """A file of the newest backup is missing, was changed, or does not decrypt."""
-    if evidence.backup and (fault := evidence.backup["fault"]):
+    if evidence.backup and (fault := evidence.backup.fault):
         return Finding("the newest daily backup cannot be restored", (fault,), service=SERVICE)
     return None
 
@@ -35,7 +35,7 @@ def not_copied(stack: Stack, evidence: Evidence) -> Finding | None:
     """The user's `stack_backup.command` has failed to copy the newest backup off the host, or takes
     too long.
     """
-    found = evidence.status["backup"]
+    found = evidence.status.backup
     if not found or evidence.was_stopped(SERVICE):
         return None
     waited = evidence.time - found["made"]

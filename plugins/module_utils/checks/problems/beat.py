@@ -34,24 +34,24 @@ def double(stack: Stack, evidence: Evidence) -> Finding | None:
     """A beat runs on this host that Rabbitry did not start."""
     if stack.app.beat is None:
         return None
-    own = evidence.service(stack.app.beat.service)["pid"]
+    own = evidence.service(stack.app.beat.service).pid
     others = [
         process
         for process in evidence.processes
-        if is_beat(process["command"].split(), stack.app.module)
-        and process["pid"] != own
+        if is_beat(process.command.split(), stack.app.module)
+        and process.pid != own
         # Another application of the stack may have the same module, and a beat of its own.
         and service_of(process) not in evidence.services
-        and not (evidence.resting and OUR_SCHEDULER in process["command"])
+        and not (evidence.resting and OUR_SCHEDULER in process.command)
     ]
     if not others:
         return None
     first = others[0]
-    where = f" in {first['unit']}" if first["unit"] else ""
+    where = f" in {first.unit}" if first.unit else ""
     return Finding(
-        f"a second beat runs in addition to {stack.app.beat.service}: process {first['pid']} of "
-        f"{first['user']}{where}",
-        tuple(f"{process['pid']}: {process['command']}" for process in others[:3]),
+        f"a second beat runs in addition to {stack.app.beat.service}: process {first.pid} of "
+        f"{first.user}{where}",
+        tuple(f"{process.pid}: {process.command}" for process in others[:3]),
     )
 
 
@@ -59,10 +59,8 @@ def frozen(stack: Stack, evidence: Evidence) -> Finding | None:
     """Beat's process exists but is stopped by a signal, so it sends no tasks."""
     service = _service(stack, evidence)
     state = evidence.service(service)
-    pid = state["pid"]
-    if state["frozen"] or any(
-        process["pid"] == pid and process["state"] in STOPPED for process in evidence.processes
-    ):
+    pid = state.pid
+    if state.frozen or any(process.pid == pid and process.state in STOPPED for process in evidence.processes):
         wrong = f"{service} (process {pid}) was suspended by a signal, and sends no tasks"
         return Finding(wrong, service=service, patience=STALLED)
     return None
@@ -97,13 +95,13 @@ def none_active(stack: Stack, evidence: Evidence) -> Finding | None:
     if beat is None or ticks is None or not (ticks or beat.others) or _ticks_wait(stack, evidence):
         return None
     # Other sections may have taken seconds more than the one with the ticks.
-    age = evidence.status["time"] - max((tick["time"] for tick in ticks), default=0.0)
+    age = evidence.status.time - max((tick.time for tick in ticks), default=0.0)
     started = seconds_since_start(evidence, beat.service, *(worker.service for worker in stack.app.workers))
     if min(age, started) <= (beat.tick + LOCK_EXPIRY + TOLERANCE if beat.others else TICK_AGE):
         return None
     if not beat.others:
         # Workers note ticks in the result backend: those from before this beat may be in a former one.
-        if evidence.time - age < evidence.service(beat.service)["since"]:
+        if evidence.time - age < evidence.service(beat.service).since:
             return None
         wrong = f"`{beat.service}` has sent nothing for {age:.0f} s"
         return Finding(wrong, service=beat.service, command=f"./inv restart {beat.service}")
@@ -127,11 +125,11 @@ def two_active(stack: Stack, evidence: Evidence) -> Finding | None:
     """
     beat = stack.app.beat
     ticks = (evidence.ticks(stack) if beat and beat.others else None) or []
-    recent = [tick for tick in ticks if beat and evidence.time - tick["time"] <= 4 * beat.tick]
-    turns = [tick["origin"] for tick in sorted(recent, key=lambda one: float(one["time"]))]
+    recent = [tick for tick in ticks if beat and evidence.time - tick.time <= 4 * beat.tick]
+    turns = [tick.origin for tick in sorted(recent, key=lambda one: float(one.time))]
     changes = [number for number in range(1, len(turns)) if turns[number] != turns[number - 1]]
     if beat is None or len(changes) < max(2, len(set(turns))):
         return None
-    lines = tuple(f"{evidence.time - tick['time']:.0f} s ago: {tick['origin']}" for tick in recent)
+    lines = tuple(f"{evidence.time - tick.time:.0f} s ago: {tick.origin}" for tick in recent)
     who = " and ".join(sorted(set(turns)))
     return Finding(f"{len(set(turns))} beats send the schedule: {who}", lines, service=beat.service)

@@ -11,7 +11,6 @@ from ...stack.model import Stack
 from ..evidence import Evidence
 from ..finding import ENTRY, Finding, not_checked, subject_of
 from ..limits import MOST_FINDINGS, RARE_ENTRY
-from ..work import Work
 
 UNDER_DEV = "./inv schedule   # the terminal of `dev` has the log of beat"
 
@@ -22,7 +21,7 @@ def _schedule(stack: Stack, evidence: Evidence) -> Schedule | None:
         is_judged = evidence.judges_record(stack)
     else:
         is_judged = stack.app.beat is not None and evidence.speaks_for(stack)
-    return Work.of(stack.app, evidence).schedule if is_judged else None
+    return evidence.work(stack.app).schedule if is_judged else None
 
 
 def _checked_entries(stack: Stack, schedule: Schedule | None) -> list[Entry]:
@@ -71,7 +70,7 @@ def entry_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
     """The last runs of a schedule entry have failed or expired; for an entry that seldom runs, one
     is enough.
     """
-    outcomes, found = Work.of(stack.app, evidence).outcomes, []
+    outcomes, found = evidence.work(stack.app).outcomes, []
     for entry in _checked_entries(stack, _schedule(stack, evidence)):
         outcome, least = outcomes.get(entry.name), stack.alerts.schedule_failures
         if (entry.next_run is None and not entry.fault) or outcome is None:

@@ -34,8 +34,7 @@ def workers(stack: Stack, evidence: Evidence) -> list[Worker]:
 def is_settled(worker: Worker, evidence: Evidence) -> bool:
     """Whether a worker has run for long enough that it must answer."""
     return (
-        evidence.runs(worker.service)
-        and evidence.time - evidence.services[worker.service]["since"] > START_TIME
+        evidence.runs(worker.service) and evidence.time - evidence.services[worker.service].since > START_TIME
     )
 
 
@@ -56,12 +55,12 @@ def program_down(stack: Stack, evidence: Evidence) -> list[Finding]:
 def _with_way_out(finding: Finding, evidence: Evidence) -> Finding:
     """Give the finding of a program that ends after each start a command, since a restart does not help."""
     name, state = finding.service, evidence.service(finding.service)
-    has_given_up = state["state"] == "failed" and state["restarts"]
-    if not (evidence.crashes(name) or state["state"] == "crashing" or has_given_up):
+    has_given_up = state.state == "failed" and state.restarts
+    if not (evidence.crashes(name) or state.state == "crashing" or has_given_up):
         return finding
     command = denied_write.hint("\n".join(evidence.log(name))) or f"./inv logs {name}"
     has_no_error = evidence.log(name) and not error_lines(evidence, name)
-    if has_no_error and state["reason"] in ("", "exit status 0"):
+    if has_no_error and state.reason in ("", "exit status 0"):
         command += "   # a command that is meant to exit belongs in `stack_app_release_commands`"
     return replace(finding, command=command, why="it exits by itself after every start")
 
@@ -79,14 +78,14 @@ def _frozen_process(service: str, evidence: Evidence) -> Finding | None:
     """
     state = evidence.service(service)
     for process in evidence.processes:
-        owned = service_of(process) == service or process["pid"] == state["pid"]
-        if process["state"] in STOPPED and owned:
-            pid, lines = process["pid"], (process["command"],)
+        owned = service_of(process) == service or process.pid == state.pid
+        if process.state in STOPPED and owned:
+            pid, lines = process.pid, (process.command,)
             break
     else:
-        if not state["frozen"]:
+        if not state.frozen:
             return None
-        pid, lines = state["pid"], ("",)
+        pid, lines = state.pid, ("",)
     wrong = f"process {pid} of `{service}` was suspended by a signal"
     return Finding(wrong, lines, service=service, patience=STALLED, stalled=True)
 
@@ -95,17 +94,15 @@ def task_stuck(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A task runs far beyond its own time limit, because its worker's pool does not end it."""
     found = []
     for worker in workers(stack, evidence):
-        stuck = [task for task in evidence.app["overdue"] if _is_stuck(stack, worker, task, evidence)]
+        stuck = [task for task in evidence.app.overdue if _is_stuck(stack, worker, task, evidence)]
         if not stuck:
             continue
-        longest = max(stuck, key=lambda task: task["running"])
+        longest = max(stuck, key=lambda task: task.running)
         wrong = (
-            f"the task `{longest['task']}` has run for {age(longest['running'])} in `{worker.service}`, "
-            f"far beyond its time limit of {longest['limit']:g} s"
+            f"the task `{longest.task}` has run for {age(longest.running)} in `{worker.service}`, "
+            f"far beyond its time limit of {longest.limit:g} s"
         )
-        lines = tuple(
-            f"{task['task']}[{task['id']}] for {age(task['running'])}" for task in stuck[:LOG_LINES]
-        )
+        lines = tuple(f"{task.task}[{task.id}] for {age(task.running)}" for task in stuck[:LOG_LINES])
         command = (
             f"./inv restart {worker.service}   # then give this worker `pool: prefork` in `stack_workers`"
         )
@@ -117,10 +114,10 @@ def _is_stuck(stack: Stack, worker: Worker, task: OverdueTask, evidence: Evidenc
     """Whether a running task is this worker's, and has exceeded its time limit both twofold and by
     a minute.
     """
-    name, _, hostname = task["node"].partition("@")
+    name, _, hostname = task.node.partition("@")
     is_alone = sum(declared.name == name for declared in stack.app.workers) == 1
-    is_here = name == worker.name and (is_alone or hostname == evidence.app["hostname"])
-    return is_here and task["running"] > task["limit"] + max(task["limit"], TASK_MARGIN)
+    is_here = name == worker.name and (is_alone or hostname == evidence.app.hostname)
+    return is_here and task.running > task.limit + max(task.limit, TASK_MARGIN)
 
 
 def no_answer(stack: Stack, evidence: Evidence) -> list[Finding]:
@@ -157,14 +154,14 @@ def _unanswered_ping(stack: Stack, worker: Worker, evidence: Evidence) -> Findin
     cannot be expected to.
     """
     app = evidence.app
-    control = app["conf"]["worker_enable_remote_control"]
-    if app["nodes"] is None or (control is False and evidence.has_deployed_settings):
+    control = app.conf.worker_enable_remote_control
+    if app.nodes is None or (control is False and evidence.has_deployed_settings):
         return None
-    node = f"{worker.name}@{app['hostname']}"
-    answers = node in app["nodes"] or _answers_by_another_name(stack, worker, app["nodes"])
+    node = f"{worker.name}@{app.hostname}"
+    answers = node in app.nodes or _answers_by_another_name(stack, worker, app.nodes)
     if answers or not is_settled(worker, evidence) or _is_solo(worker, evidence):
         return None
-    others = ", ".join(sorted(app["nodes"])) or "nobody"
+    others = ", ".join(sorted(app.nodes)) or "nobody"
     return Finding(
         f"`{worker.service}` is running, but its Celery node `{node}` does not answer",
         (f"answered: {others}", f"worker_enable_remote_control: {control}"),
@@ -207,5 +204,5 @@ def _answers_by_another_name(stack: Stack, worker: Worker, nodes: Iterable[str])
 
 def _is_solo(worker: Worker, evidence: Evidence) -> bool:
     """Whether a worker has the pool `solo`, so that it cannot answer while it runs a task."""
-    commands = [process["command"] for process in evidence.processes if service_of(process) == worker.service]
+    commands = [process.command for process in evidence.processes if service_of(process) == worker.service]
     return any("-P solo" in command or "--pool=solo" in command for command in commands)

@@ -24,15 +24,15 @@ OVERRIDDEN = "CELERY_RESULT_BACKEND in the environment wins"
 
 def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application cannot be imported with the account and the environment of its services."""
-    error = evidence.app["error"]
-    if not error and NO_PYTHON in evidence.app["fault"]:
-        wrong = f"the application `{stack.app.module}` is not installed: {evidence.app['fault']}"
+    error = evidence.app.error
+    if not error and NO_PYTHON in evidence.app.fault:
+        wrong = f"the application `{stack.app.module}` is not installed: {evidence.app.fault}"
         return Finding(wrong, command="./inv up")
     if error:
         return Finding(f"the application `{stack.app.module}` cannot be imported: {error}")
-    reason = evidence.app["fault"] or evidence.app["unread"]
+    reason = evidence.app.fault or evidence.app.unread
     # What is in the account's way has a finding, which says more.
-    is_closed = any(one["kind"] == CLOSED for one in evidence.facts["drift"])
+    is_closed = any(one["kind"] == CLOSED for one in evidence.facts.drift)
     if "Permission denied" in reason and (
         is_closed or any(one["obstacles"] for one in evidence.access.values())
     ):
@@ -43,26 +43,26 @@ def wrong_app(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def new_python(stack: Stack, evidence: Evidence) -> Finding | None:
     """The Python that the application's virtualenv was built with is gone, or is another series now."""
-    python = evidence.status["new_python"].get(stack.app.name)
+    python = evidence.status.new_python.get(stack.app.name)
     if not python:
         return None
-    wrong = f"the virtualenv of `{stack.app.module}` {python['mismatch']}"
-    if python["is_ours"]:
+    wrong = f"the virtualenv of `{stack.app.module}` {python.mismatch}"
+    if python.is_ours:
         return Finding(wrong, command="./inv up", by_hand=True)
     return Finding(wrong, command="./inv up   # after you have built `stack_app_venv` again", by_hand=True)
 
 
 def shadow_module(stack: Stack, evidence: Evidence) -> Finding | None:
     """A file of the application has the name of a package that it needs, and is imported instead of it."""
-    shadows = evidence.app["shadows"]
+    shadows = evidence.app.shadows
     return Finding(f"`{shadows[0]}` shadows the package of the same name") if shadows else None
 
 
 def mixed_settings(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application uses old and new names of Celery's settings together."""
-    error = evidence.app["error"]
+    error = evidence.app.error
     match = re.search(rf"{MIXED}.*", error)
-    named = tuple(evidence.app["mixed"])
+    named = tuple(evidence.app.mixed)
     return (
         Finding(f"`{stack.app.module}` mixes old and new setting names: {match[0]}", named) if match else None
     )
@@ -73,7 +73,7 @@ def ignored_settings(stack: Stack, evidence: Evidence) -> Finding | None:
     app = evidence.app
     ignored = [
         setting
-        for setting in app["ignored"]
+        for setting in app.ignored
         if not setting.endswith(OVERRIDDEN) or _is_backend_of_stack(stack, app)
     ]
     return Finding(ignored[0], tuple(ignored[1:])) if ignored else None
@@ -81,8 +81,8 @@ def ignored_settings(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def _is_backend_of_stack(stack: Stack, app: AppFacts) -> bool:
     """Whether CELERY_RESULT_BACKEND is the stack's Redis. Any other URL was chosen in the inventory."""
-    variable = app["variables"].get("CELERY_RESULT_BACKEND")
-    url = variable["url"] if variable else ""
+    variable = app.variables.get("CELERY_RESULT_BACKEND")
+    url = variable.url if variable else ""
     return url.startswith("sentinel:") or url.endswith(f"@{stack.endpoints.redis}/{stack.app.db}")
 
 
@@ -90,8 +90,8 @@ def backend_amqp(stack: Stack, evidence: Evidence) -> Finding | None:
     """The result backend is `amqp`, which Celery 5 does not have, or the broker's URL is a backend's."""
     app = evidence.app
     for what, url, schemes in (
-        ("result backend", app["backend"] or "", ("amqp:", "amqps:")),
-        ("broker", app["broker"], ("rpc:",)),
+        ("result backend", app.backend or "", ("amqp:", "amqps:")),
+        ("broker", app.broker, ("rpc:",)),
     ):
         if url.startswith(schemes):
             return Finding(f"the {what} is `{url}`, which Celery does not support")
@@ -100,9 +100,9 @@ def backend_amqp(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def url_special_characters(stack: Stack, evidence: Evidence) -> Finding | None:
     """A password in a URL has characters that must be percent-encoded there."""
-    for name, variable in evidence.app["variables"].items():
-        if variable["unquoted"]:
-            signs = " ".join(variable["unquoted"])
+    for name, variable in evidence.app.variables.items():
+        if variable.unquoted:
+            signs = " ".join(variable.unquoted)
             return Finding(f"the password in `{name}` has {signs}, which must be percent-encoded in a URL")
     return None
 
@@ -110,8 +110,8 @@ def url_special_characters(stack: Stack, evidence: Evidence) -> Finding | None:
 def result_disabled(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application has no result backend, and neither its settings nor the inventory chose that."""
     app = evidence.app
-    ignored = app["conf"]["task_ignore_result"] or app["results_chosen"]
-    if app["backend"] not in NO_BACKEND or ignored:
+    ignored = app.conf.task_ignore_result or app.results_chosen
+    if app.backend not in NO_BACKEND or ignored:
         return None
     return Finding(f"`{stack.app.module}` has no result backend")
 
@@ -120,8 +120,8 @@ def connection_refused(stack: Stack, evidence: Evidence) -> Finding | None:
     """No server answers at the URL of the application's broker or result backend."""
     app = evidence.app
     for what, url, error in (
-        ("broker", app["broker"], app["broker_error"]),
-        ("result backend", app["backend"], app["backend_error"]),
+        ("broker", app.broker, app.broker_error),
+        ("result backend", app.backend, app.backend_error),
     ):
         # A sentinel that is down has a finding, and the URL is not at fault.
         if REFUSED.search(error) and not (str(url).startswith("sentinel://") and evidence.fails(SENTINEL)):

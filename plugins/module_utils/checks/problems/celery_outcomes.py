@@ -27,7 +27,7 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
         return []
     in_use, least = set(work.releases(stack.app, evidence).values()), stack.alerts.failure_rise_percent / 100
     found = []
-    for task in work.Work.of(stack.app, evidence).tasks:
+    for task in evidence.work(stack.app).tasks:
         if stack.alerts.ignores(task.task) or _is_past_mistake(task):
             continue
         risen = rise(task.periods, in_use, least, task.in_a_row) if task.hour.bad else None
@@ -48,7 +48,7 @@ def task_failing(stack: Stack, evidence: Evidence) -> list[Finding]:
 def task_retrying(stack: Stack, evidence: Evidence) -> list[Finding]:
     """Each run of a task has been retried after an exception for longer than tasks may wait."""
     found = []
-    for task in work.Work.of(stack.app, evidence).tasks if evidence.judges_record(stack) else ():
+    for task in evidence.work(stack.app).tasks if evidence.judges_record(stack) else ():
         if not (retrying := task.retrying) or stack.alerts.ignores(task.task):
             continue
         seconds, limit, last = evidence.time - retrying.since, stack.alerts.wait_seconds, retrying.latest

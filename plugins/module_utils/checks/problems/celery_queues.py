@@ -7,17 +7,17 @@ import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ...facts.sections.work import Work
 from ...host.layout import TEMPORARY
 from ...messages.durations import age
 from ...messages.phrases import counted
+from ...stack.broker_figures import INTERNAL_QUEUES
 from ...stack.model import BACKEND, Stack, Worker
 from ..evidence import Evidence
-from ..facts_section import NO_RUN
 from ..finding import DEFAULT_APP, QUEUE, WORKER, Finding, not_checked, shown_name, subject_of
 from ..flow import Flow, Wait, return_time
 from ..limits import (
     AT_ONCE,
-    INTERNAL_QUEUES,
     LARGE_QUEUE,
     LONG,
     MOST_FINDINGS,
@@ -26,7 +26,6 @@ from ..limits import (
     STALLED,
     START_TIME,
 )
-from ..work import Work
 from .celery import LOG_LINES, is_settled, workers
 from .service import seconds_since_start
 
@@ -62,19 +61,18 @@ def queue_not_consumed(stack: Stack, evidence: Evidence) -> list[Finding]:
 
 def _strays(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A finding for each queue with tasks in a place that the application reaches, and has no worker in."""
-    strays = Flow(stack, evidence).record["strays"] if evidence.speaks_for(stack) else []
+    strays = Flow(stack, evidence).record.strays if evidence.speaks_for(stack) else []
     return [
         Finding(
-            f"no worker consumes from the queue `{stray['queue']}` of {stray['place']}"
-            f"{_waiting(stray['waiting'])}",
+            f"no worker consumes from the queue `{stray.queue}` of {stray.place}{_waiting(stray.waiting)}",
             ("the workers use a different broker address from the program that sent these tasks",),
-            subject=f"{QUEUE}{stray['queue']} of {stray['place']}",
+            subject=f"{QUEUE}{stray.queue} of {stray.place}",
             own=True,
             command='eval "$(./inv env)"   # for the producer, which must import the Celery application',
             by_hand=True,
         )
         for stray in strays
-        if not stack.alerts.ignores(stray["queue"])
+        if not stack.alerts.ignores(stray.queue)
     ][:MOST_FINDINGS]
 
 
@@ -87,10 +85,10 @@ def queue_stalled(stack: Stack, evidence: Evidence) -> list[Finding]:
     restart = "./inv dev   # after Ctrl-C in its terminal" if is_developers else "./inv restart worker"
     found = []
     for wait in flow.stalled:
-        name, running = wait.worker["name"], wait.worker["running"][:LOG_LINES]
-        ids = _running_ids(wait, Work.of(app, evidence))
+        name, running = wait.worker.name, wait.worker.running[:LOG_LINES]
+        ids = _running_ids(wait, evidence.work(app))
         runs = (
-            " ".join(filter(None, (run["task"], task_id, f"for {age(run['seconds'])}")))
+            " ".join(filter(None, (run.task, task_id, f"for {age(run.seconds)}")))
             for run, task_id in zip(running, ids, strict=False)
         )
         command = "./inv tasks   # then `tasks --revoke --terminate ID`, and give the task a time limit"
@@ -114,15 +112,15 @@ def _running_ids(wait: Wait, work: Work) -> list[str]:
     """The ID of each task that the worker runs, oldest first; "" where the record has none."""
     left: dict[str, list[str]] = {}
     for run in work.unfinished.running:
-        if run.worker == wait.worker["name"]:
+        if run.worker == wait.worker.name:
             left.setdefault(run.task, []).append(run.id)
-    return [ids.pop(0) if (ids := left.get(run["task"])) else "" for run in wait.worker["running"]]
+    return [ids.pop(0) if (ids := left.get(run.task)) else "" for run in wait.worker.running]
 
 
 def tasks_waiting(stack: Stack, evidence: Evidence) -> list[Finding]:
     """The oldest task of a queue has waited too long, although the queue has a worker."""
     flow, found = Flow(stack, evidence), []
-    stalled = {name for wait in flow.stalled for name in wait.worker["queues"]}
+    stalled = {name for wait in flow.stalled for name in wait.worker.queues}
     for name, oldest in sorted(flow.ages.items()) if evidence.speaks_for(stack) else ():
         if name in stalled or not (queue := flow.queues.get(name)):
             continue
@@ -165,13 +163,13 @@ def tasks_stranded(stack: Stack, evidence: Evidence) -> list[Finding]:
 
 def outside_worker(stack: Stack, evidence: Evidence) -> list[Finding]:
     """More consumers take the application's tasks than it has workers."""
-    run = NO_RUN | (evidence.facts["run"] or evidence.status["run"])
-    if not evidence.speaks_for(stack) or run["at_work"]:
+    run = evidence.facts.run or evidence.status.run
+    if not evidence.speaks_for(stack) or run.at_work:
         return []
     flow, is_developers = Flow(stack, evidence), evidence.is_developers(stack.app)
     ping = f"./inv run -- celery -A {stack.app.module} inspect ping"
     command = "ps -ef | grep '[c]elery'" if is_developers else ping
-    names = ", ".join(sorted(worker["name"] for worker in flow.record["workers"]))
+    names = ", ".join(sorted(worker.name for worker in flow.record.workers))
     return [
         Finding(
             f"{f'the queue `{one.queue}`' if one.queue else 'the broker'} has {one.consumers} consumers, "
@@ -226,8 +224,8 @@ def consumed_queues(stack: Stack, worker: Worker, evidence: Evidence) -> list[st
         return []
     broker, vhost = evidence.broker, stack.app.vhost
     consumers = [consumer for consumer in broker.consumers or () if consumer.vhost == vhost]
-    ports = set(evidence.services[worker.service]["from"])
-    here = {port for state in evidence.services.values() for port in state["from"]}
+    ports = set(evidence.services[worker.service].from_)
+    here = {port for state in evidence.services.values() for port in state.from_}
     is_direct = stack.broker.service in evidence.services or any(
         consumer.peer in here for consumer in consumers
     )
@@ -248,10 +246,10 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
     exists.
     """
     queues = evidence.broker.queues_of(stack.app.vhost)
-    every = Flow(stack, evidence).record["workers"]
+    every = Flow(stack, evidence).record.workers
     recorded = [] if stack.has_amqp else every
     # While a temporary worker has its queues, a worker finishes long tasks, for however long they take.
-    covers = {one["name"].partition("@")[0] for one in every if one["queues"] and not one["is_silent"]}
+    covers = {one.name.partition("@")[0] for one in every if one.queues and not one.is_silent}
     for worker in workers(stack, evidence):
         name = worker.service
         is_starting = seconds_since_start(evidence, name) <= START_TIME
@@ -259,7 +257,7 @@ def _idle_workers(stack: Stack, evidence: Evidence) -> Iterator[Finding]:
             continue
         taken = set(consumed_queues(stack, worker, evidence))
         # Redis does not tell for which queues a client waits; the worker's record does.
-        if told := [one["queues"] for one in recorded if one["name"].partition("@")[0] == worker.name]:
+        if told := [one.queues for one in recorded if one.name.partition("@")[0] == worker.name]:
             taken -= {one.name for one in queues.values() if one.ready}.difference(*told)
         if missing := [queues[queue] for queue in worker.queues if queue in queues and queue not in taken]:
             waiting = sum(queue.ready for queue in missing)
@@ -286,13 +284,13 @@ def _not_consumed(stack: Stack, evidence: Evidence) -> set[str]:
     Empty until all workers answer: a worker on another host that has just started must not look missing.
     """
     app = evidence.app
-    nodes = app["nodes"] or {}
+    nodes = app.nodes or {}
     if not evidence.has_app_facts or len(nodes) < len(stack.app.workers):
         return set()
     if not all(is_settled(worker, evidence) for worker in workers(stack, evidence)):
         return set()
     taken = {queue for queues in nodes.values() for queue in queues}
-    return {*stack.app.queues, *app["sends_to"]} - taken
+    return {*stack.app.queues, *app.sends_to} - taken
 
 
 def _addition(stack: Stack, queues: Sequence[str]) -> str:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from functools import partial
 
+from ...facts.sections.services import ServiceState
 from ...messages.phrases import some
 from ...stack.model import Stack
 from .. import work
 from ..evidence import Evidence
 from ..finding import Finding, shown_name
-from ..sections import NO_SERVICE
 
 # Characters of a release's digest that are named.
 SHORT = 8
@@ -20,10 +20,10 @@ def releases_differ(stack: Stack, evidence: Evidence) -> Finding | None:
     found = partial(
         Finding, subject=f"application {stack.app.name}", patience=stack.alerts.releases_differ_seconds
     )
-    for name in () if evidence.status["run"].get("at_work") else stack.app.services:
-        state = NO_SERVICE | evidence.status["services"].get(name, {})
-        if state["release"] and state["linked"] and state["release"] != state["linked"]:
-            runs, linked = state["release"][:SHORT], state["linked"][:SHORT]
+    for name in () if evidence.status.run.at_work else stack.app.services:
+        state = evidence.status.services.get(name) or ServiceState()
+        if state.release and state.linked and state.release != state.linked:
+            runs, linked = state.release[:SHORT], state.linked[:SHORT]
             return found(f"`{name}` runs release {runs}, and its next start would run {linked}")
     hosts: dict[str, list[str]] = {}
     for host, release in sorted(work.releases(stack.app, evidence).items()):

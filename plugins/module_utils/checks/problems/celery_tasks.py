@@ -12,8 +12,8 @@ from .celery import workers
 
 def root_pickle(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application accepts pickled messages, which can run any code, and does not send them itself."""
-    conf = evidence.app["conf"]
-    accepted = () if conf["task_serializer"] == "pickle" else conf["accept_content"] or ()
+    conf = evidence.app.conf
+    accepted = () if conf.task_serializer == "pickle" else conf.accept_content or ()
     risky = [
         content_type
         for content_type in accepted
@@ -31,7 +31,7 @@ UNREADABLE = r"Refusing to deserialize (disabled|untrusted) content"
 
 def unregistered_task(stack: Stack, evidence: Evidence) -> Finding | None:
     """A running worker received a task that it does not know."""
-    known = set(evidence.app["tasks"])
+    known = set(evidence.app.tasks)
     for worker in workers(stack, evidence):
         match = UNREGISTERED.search(evidence.last_line(worker.service, UNREGISTERED.pattern))
         if evidence.runs(worker.service) and match:

@@ -12,7 +12,6 @@ from ...stack.model import Stack
 from ..evidence import Evidence
 from ..finding import TASK, Finding, subject_of
 from ..limits import MOST_FINDINGS
-from ..work import Work
 
 # So many identifiers are in a finding; `tasks --failed` has all.
 NAMED = 3
@@ -48,7 +47,7 @@ def task_repeats(stack: Stack, evidence: Evidence) -> list[Finding]:
 
 
 def _recorded(stack: Stack, evidence: Evidence) -> Unfinished:
-    return Work.of(stack.app, evidence).unfinished if evidence.judges_record(stack) else Unfinished()
+    return evidence.work(stack.app).unfinished if evidence.judges_record(stack) else Unfinished()
 
 
 def _by_task(stack: Stack, runs: Iterable[Begun]) -> list[list[Begun]]:

@@ -37,18 +37,18 @@ def unknown_ca(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def other_key(stack: Stack, evidence: Evidence) -> Finding | None:
     """A certificate file does not match the private key beside it, so no server can use it."""
-    for path, said in evidence.certificates["files"].items():
+    for path, said in evidence.certificates.files.items():
         return Finding(f"`{path}` does not match its private key", (said,))
     return None
 
 
 def ends_soon(stack: Stack, evidence: Evidence) -> Finding | None:
     """A server's TLS certificate expires soon, and nothing has renewed it."""
-    served = evidence.certificates["served"]
+    served = evidence.certificates.served
     ends = {
-        name: seen["ends"]
+        name: seen.ends
         for name, seen in served.items()
-        if seen["ends"] and seen["ends"] - evidence.time <= min(SOON, (seen["ends"] - seen["begins"]) * SHARE)
+        if seen.ends and seen.ends - evidence.time <= min(SOON, (seen.ends - seen.begins) * SHARE)
     }
     if not ends:
         return None
@@ -66,15 +66,13 @@ def _refused(evidence: Evidence, codes: tuple[int, ...], fault: str) -> Finding 
     """One finding for all servers whose certificate OpenSSL refuses with one of the error `codes`; it names
     the first. `fault` may have the fields `names` and `host`.
     """
-    refused = {name: seen for name, seen in evidence.certificates["served"].items() if seen["code"] in codes}
+    refused = {name: seen for name, seen in evidence.certificates.served.items() if seen.code in codes}
     if not refused:
         return None
     seen, (first, *others) = next(iter(refused.values())), dict.fromkeys(map(_service, refused))
-    fault = fault.format(
-        names=", ".join(f"`{name}`" for name in seen["names"]) or "nobody", host=seen["host"]
-    )
-    wrong = f"the certificate of {first} at {seen['host']}:{seen['port']} {fault}"
-    return Finding(wrong, (seen["error"],), service="" if others else first, subject=first)
+    fault = fault.format(names=", ".join(f"`{name}`" for name in seen.names) or "nobody", host=seen.host)
+    wrong = f"the certificate of {first} at {seen.host}:{seen.port} {fault}"
+    return Finding(wrong, (seen.error,), service="" if others else first, subject=first)
 
 
 def _service(name: str) -> str:

@@ -21,30 +21,29 @@ START_TIME = 20.0
 def old_start_line(stack: Stack, evidence: Evidence) -> Finding | None:
     """A Flower was started with Celery's options behind the word `flower`, where they are ignored."""
     for process in evidence.processes:
-        if match := MISPLACED.search(process["command"]):
+        if match := MISPLACED.search(process.command):
             wrong = (
-                f"Flower (process {process['pid']}) was started with `{match['option']}` after the word "
-                "`flower`"
+                f"Flower (process {process.pid}) was started with `{match['option']}` after the word `flower`"
             )
-            return Finding(wrong, (process["command"],), service=service_of(process) or _service(stack))
+            return Finding(wrong, (process.command,), service=service_of(process) or _service(stack))
     return None
 
 
 def empty(stack: Stack, evidence: Evidence) -> Finding | None:
     """Flower runs, but is not connected to the workers' vhost."""
-    connections = evidence.broker_details["connections"]
+    connections = evidence.broker_details.connections
     flower, app = _service(stack), stack.app
     if not connections or not evidence.runs(flower):
         return None
     state, port = evidence.services[flower], stack.broker_endpoint.port
-    if evidence.time - state["since"] < START_TIME:
+    if evidence.time - state.since < START_TIME:
         return None
     log_line = evidence.last_line(flower, r"Connected to|Cannot connect to|Connection to broker lost")
-    if state["listens"] and state["container"] is None:
+    if state.listens and state.container is None:
         ports = {
             connection.get("peer_port") for connection in connections if connection.get("vhost") == app.vhost
         }
-        connected = bool(ports & set(state["from"]))
+        connected = bool(ports & set(state.from_))
     else:  # the sockets of a process in a container cannot be read, so its log has to do
         url = CONNECTED.search(log_line)
         connected = url is None or (url["port"], unquote(url["vhost"])) == (str(port), app.vhost)

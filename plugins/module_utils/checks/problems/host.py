@@ -13,7 +13,6 @@ from ...records.ledger_entry import CLOSED, Difference
 from ...stack.model import Stack
 from ..changes import by_subject, is_damage, opening, remedy
 from ..evidence import Evidence
-from ..facts_section import NO_RUN
 from ..finding import Finding
 from ..limits import NEVER
 
@@ -41,7 +40,7 @@ def foreign_listeners(stack: Stack, evidence: Evidence) -> Iterator[tuple[str, L
     for service, port in _ports(stack, evidence.host):
         if not evidence.fails(service):
             continue
-        for listener in evidence.facts["listeners"]:
+        for listener in evidence.facts.listeners:
             if listener["port"] == port and not listener["ours"]:
                 yield service, listener
 
@@ -63,16 +62,16 @@ def _ports(stack: Stack, host: str) -> list[tuple[str, int]]:
 
 def command_not_found(stack: Stack, evidence: Evidence) -> Finding | None:
     """The lines that put the servers' tools on PATH are missing, or the caller's startup files undo them."""
-    lost = [drift["why"] for drift in evidence.facts["drift"] if drift["owner"] == "shell_path"]
+    lost = [drift["why"] for drift in evidence.facts.drift if drift["owner"] == "shell_path"]
     if lost:
         return Finding(f"{lost[0]}: shells do not find the servers' tools", tuple(lost[1:]))
-    caller = evidence.facts["caller"]
-    if not caller or caller["lacking"] is None:
+    caller = evidence.facts.caller
+    if not caller or caller.lacking is None:
         return None
     return Finding(
-        f"a new shell of `{caller['user']}` does not find `{caller['tool']}`",
-        (f"`{caller['shell']}` has PATH={caller['lacking']}",),
-        subject=caller["user"],
+        f"a new shell of `{caller.user}` does not find `{caller.tool}`",
+        (f"`{caller.shell}` has PATH={caller.lacking}",),
+        subject=caller.user,
         why="its startup files overwrite PATH, or do not add the directory of the servers' tools",
     )
 
@@ -99,32 +98,32 @@ def files_damaged(stack: Stack, evidence: Evidence) -> list[Finding]:
 
 def folder_closed(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A folder that is not Rabbitry's keeps a service from the files below it."""
-    closed = [drift for drift in evidence.facts["drift"] if drift["kind"] == CLOSED]
+    closed = [drift for drift in evidence.facts.drift if drift["kind"] == CLOSED]
     here = f"   # on {evidence.host}"
     return [Finding(one["why"], subject=one["name"], command=opening(one["name"]) + here) for one in closed]
 
 
 def added_by_hand(stack: Stack, evidence: Evidence) -> Finding | None:
     """A systemd drop-in, a Python package or a Redis account was added that the inventory does not have."""
-    added = [addition["message"] for addition in evidence.facts["additions"]]
+    added = [addition["message"] for addition in evidence.facts.additions]
     return Finding(added[0], _first_lines(added[1:])) if added else None
 
 
 def unfinished_run(stack: Stack, evidence: Evidence) -> Finding | None:
     """The last `up` stopped halfway with changes still to make, or another command was killed."""
-    if not evidence.facts["run"]:
+    if not evidence.facts.run:
         return None
-    changes, run = [change["why"] for change in _changes(evidence)], NO_RUN | evidence.facts["run"]
+    changes, run = [change["why"] for change in _changes(evidence)], evidence.facts.run
     # `env` is empty until the first `up` has ended. Until then, parts that are missing show as no change.
-    is_first = evidence.facts["env"] == ""
+    is_first = evidence.facts.env == ""
     # Other commands than `up` remove their mark however they end, unless they are killed.
-    if not (changes or is_first or (not run["whole"] and not run["at_work"])):
+    if not (changes or is_first or (not run.whole and not run.at_work)):
         return None
-    began = time.strftime("%H:%M on %d %B", time.localtime(evidence.time - run["age"]))
-    who = f"`{run['user']}` on `{run['machine']}` started it at {began}, in `{run['checkout']}`"
-    who += ", and it may still be running" if run["at_work"] else ""
-    wrong = f"the last `{run['verb']}` did not finish on this host"
-    command = "./inv deploy" if run["verb"] == "deploy" else ""
+    began = time.strftime("%H:%M on %d %B", time.localtime(evidence.time - run.age))
+    who = f"`{run.user}` on `{run.machine}` started it at {began}, in `{run.checkout}`"
+    who += ", and it may still be running" if run.at_work else ""
+    wrong = f"the last `{run.verb}` did not finish on this host"
+    command = "./inv deploy" if run.verb == "deploy" else ""
     return Finding(wrong, (who, *_first_lines(changes)), command=command, harmless=not changes)
 
 
@@ -149,7 +148,7 @@ def _first_lines(lines: list[str]) -> tuple[str, ...]:
 
 def _is_unfinished(evidence: Evidence) -> bool:
     """Whether a command such as `up` has begun to change this host and has not finished."""
-    return bool(evidence.facts["run"])
+    return bool(evidence.facts.run)
 
 
 def _is_stopped(change: Difference) -> bool:
@@ -158,7 +157,7 @@ def _is_stopped(change: Difference) -> bool:
 
 def daemon_as_root(stack: Stack, evidence: Evidence) -> Finding | None:
     """A process that runs as root does the work of one of the stack's services."""
-    daemons = evidence.facts["by_hand"]
+    daemons = evidence.facts.by_hand
     if not daemons:
         return None
     return Finding(daemons[0]["message"], tuple(f"to stop it: {daemon['hint']}" for daemon in daemons))
@@ -166,7 +165,7 @@ def daemon_as_root(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def intrusion(stack: Stack, evidence: Evidence) -> Finding | None:
     """The stack's files or settings show signs of an intrusion, or of a mistake that is as dangerous."""
-    signs = evidence.facts["suspicions"]
+    signs = evidence.facts.suspicions
     if not signs:
         return None
     return Finding(signs[0]["message"], tuple(sign["hint"] for sign in signs[:MOST_LINES]))
@@ -193,7 +192,7 @@ PROGRAMS = {
 
 def disk_full(stack: Stack, evidence: Evidence) -> Finding | None:
     """A disk that services write to is full."""
-    for disk in evidence.system["disks"]:
+    for disk in evidence.system.disks:
         if disk["free"] < FREE and disk["free"] < SHARE * disk["total"]:
             free, total = (f"{size / MEBIBYTE:.0f} MiB" for size in (disk["free"], disk["total"]))
             return Finding(f"the disk of `{disk['path']}` is full: {free} of {total} are free")
@@ -216,14 +215,14 @@ def clock_drift(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def selinux(stack: Stack, evidence: Evidence) -> Finding | None:
     """SELinux denied an access to a service, since its start or while it could not start."""
-    facts = evidence.system["selinux"]
-    for line in reversed(facts["denials"] if facts["enforcing"] else ()):
+    facts = evidence.system.selinux
+    for line in reversed(facts.denials if facts.enforcing else ()):
         match = DENIED.search(line)
         if not match:
             continue
         service = PROGRAMS.get(match["program"], "")
         known = [service] if service else [name for name in evidence.services if name.startswith("stack-")]
-        began = [evidence.services[name]["since"] for name in known if evidence.runs(name)]
+        began = [evidence.services[name].since for name in known if evidence.runs(name)]
         if len(began) < len(known) or any(float(match["time"]) > moment for moment in began):
             thing = f" on `{match['name']}`" if match["name"] else ""
             return Finding(
@@ -259,7 +258,7 @@ def unit_chdir(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def _unit_failure(evidence: Evidence, reasons: Mapping[str, str]) -> Finding | None:
     for name, service in evidence.services.items():
-        reason = service["reason"]
+        reason = service.reason
         if evidence.fails(name) and reason in reasons:
             return Finding(f"systemd cannot start {name}: {reason} ({reasons[reason]})", service=name)
     return None

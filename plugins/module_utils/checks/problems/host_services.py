@@ -21,10 +21,10 @@ def gone(stack: Stack, evidence: Evidence) -> list[Finding]:
     """Another host of the stack sends no heartbeat and accepts no connection from this one. Only the watcher
     of the first remaining host sends the alert.
     """
-    silent = evidence.status["gone"]
+    silent = evidence.status.gone
     out = evidence.marks.hosts
     speaker = next((host.name for host in stack.watched if host.name not in {*silent, *out}), "")
-    patience = stack.alerts.host_silence_seconds - evidence.status["silent_for"]
+    patience = stack.alerts.host_silence_seconds - evidence.status.silent_for
     found = []
     for host in (peer for peer in stack.hosts if peer.name in silent and peer.name not in out):
         names = [service.name for service in host.services if service.name not in (WATCHER, EPMD)]

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from ...facts.sections.host import FailedTool
 from ...stack.model import Stack
 from ..evidence import Evidence
-from ..facts_section import FailedTool
 from ..finding import Finding
 
 SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -12,19 +12,19 @@ SYSTEM_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 def tool_fails(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A tool such as `rabbitmqctl` is on PATH, and fails when it is run."""
-    return [_finding(tool, evidence.host) for tool in evidence.facts["failed_tools"]]
+    return [_finding(tool, evidence.host) for tool in evidence.facts.failed_tools]
 
 
 def _finding(tool: FailedTool, host: str) -> Finding:
-    wrong = f"`{tool['command']}` fails"
-    if tool["expired"]:
-        wrong += f": the account `{tool['expired']}` has expired"
-        command = f"sudo usermod --expiredate '' {tool['expired']}   # on {host}"
-    elif tool["path"]:
-        wrong += f": /etc/environment sets PATH to `{tool['path']}`, without the system's folders"
+    wrong = f"`{tool.command}` fails"
+    if tool.expired:
+        wrong += f": the account `{tool.expired}` has expired"
+        command = f"sudo usermod --expiredate '' {tool.expired}   # on {host}"
+    elif tool.path:
+        wrong += f": /etc/environment sets PATH to `{tool.path}`, without the system's folders"
         edit = f"s|^((export )?PATH=[^/$]?)|\\1{SYSTEM_PATH}:|"
         command = f"sudo sed -i.bak -E '{edit}' /etc/environment   # on {host}"
     else:
         # Damage that keeps the server from starting breaks its tools too.
-        return Finding(wrong, tuple(tool["lines"]), subject=tool["command"], unless=(tool["service"],))
-    return Finding(wrong, tuple(tool["lines"]), subject=tool["command"], command=command, own=True)
+        return Finding(wrong, tuple(tool.lines), subject=tool.command, unless=(tool.service,))
+    return Finding(wrong, tuple(tool.lines), subject=tool.command, command=command, own=True)

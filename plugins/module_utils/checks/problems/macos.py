@@ -16,8 +16,8 @@ PROGRAMS = {"ControlCe": "AirPlay Receiver", "ControlCenter": "AirPlay Receiver"
 
 def brew_root_owned(stack: Stack, evidence: Evidence) -> Finding | None:
     """Files of Homebrew belong to root, because its services were started with sudo."""
-    homebrew = evidence.system["homebrew"]
-    paths = [*homebrew["daemons"], *homebrew["root_owned"]] if homebrew else []
+    homebrew = evidence.system.homebrew
+    paths = [*homebrew.daemons, *homebrew.root_owned] if homebrew else []
     if not paths:
         return None
     return Finding(f"`{paths[0]}` belongs to root: `brew services` ran under sudo", tuple(paths[1:6]))

@@ -9,13 +9,12 @@ from dataclasses import replace
 from datetime import UTC, datetime
 
 from ...messages.phrases import UNREADABLE
+from ...stack.broker_figures import Node
 from ...stack.model import BROKER, Stack
 from ..cluster import incomplete_queues, missing_nodes
 from ..evidence import Evidence
 from ..finding import QUEUE, Finding
 from ..limits import AT_ONCE, LITTLE_DISK, LONG, STALLED
-from ..server_sections import NO_NODE
-from ..servers import Node
 from .rabbitmq_start import UNAUTHORIZED, cut_lines, last_since_start, without_database
 
 MANAGEMENT = "rabbitmq_management"
@@ -23,17 +22,17 @@ MANAGEMENT = "rabbitmq_management"
 
 def cookie_mismatch(stack: Stack, evidence: Evidence) -> Finding | None:
     """The cookie file was changed after the node's start, so RabbitMQ's tools cannot reach the node."""
-    cookie = evidence.node_files["cookie"]
-    if not evidence.runs(BROKER) or not cookie or cookie["running"] is not False:
+    cookie = evidence.broker_details.node.cookie
+    if not evidence.runs(BROKER) or not cookie or cookie.running is not False:
         return None
     return Finding(
-        f"`{cookie['path']}` was changed after the node's start, and the node still uses the old cookie"
+        f"`{cookie.path}` was changed after the node's start, and the node still uses the old cookie"
     )
 
 
 def hostname_changed(stack: Stack, evidence: Evidence) -> Finding | None:
     """The host has a new name, so RabbitMQ started a new, empty node and does not use the old data."""
-    name, data = evidence.node_files["name"], evidence.node_files["data"]
+    name, data = evidence.broker_details.node.name, evidence.broker_details.node.data
     older = sorted(
         node_name for node_name, born in data.items() if node_name != name and born < data.get(name, 0)
     )
@@ -50,7 +49,7 @@ def hostname_changed(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def management_disabled(stack: Stack, evidence: Evidence) -> Finding | None:
     """The management plugin is disabled."""
-    plugins = evidence.node_files["plugins"]
+    plugins = evidence.broker_details.node.plugins
     if not evidence.runs(BROKER) or plugins is None or MANAGEMENT in plugins:
         return None
     return Finding(f"the plugin `{MANAGEMENT}` is off: {stack.endpoints.management} does not answer")
@@ -136,7 +135,7 @@ def size(count: float) -> str:
 
 def consumer_timeout(stack: Stack, evidence: Evidence) -> Finding | None:
     """RabbitMQ's limit for the acknowledgement of a message is shorter than the longest task."""
-    text = evidence.node_files["settings"].get("consumer_timeout", "")
+    text = evidence.broker_details.node.settings.get("consumer_timeout", "")
     if not text.isdecimal() or int(text) / 1000 >= stack.app.longest_task:
         return None
     log_line = evidence.last_line(BROKER, "timed out waiting for a consumer acknowledgement")
@@ -157,11 +156,9 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
     """
     if len(stack.brokers) < 2 or not evidence.runs(BROKER):
         return None
-    for node in evidence.broker_details["nodes"]:
-        if partitions := (NO_NODE | node)["partitions"]:
-            return Finding(
-                f"`{node['name']}` and {', '.join(partitions)} are separated by a network partition"
-            )
+    for node in evidence.broker_details.nodes:
+        if partitions := node.partitions:
+            return Finding(f"`{node.name}` and {', '.join(partitions)} are separated by a network partition")
     # With Khepri, the store of RabbitMQ 4.2 and later, nothing pauses: the node goes on answering.
     running = [node.name for node in evidence.broker.nodes if node.running]
     if running and len(stack.brokers) > 2 and len(running) * 2 <= len(stack.brokers):
@@ -170,7 +167,7 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
             f"{len(stack.brokers)} are not a majority, so no queue can be declared and no message confirmed",
             patience=STALLED,
         )
-    if not evidence.broker_details["fault"]:
+    if not evidence.broker_details.fault:
         return None
     log_line = last_since_start(evidence, PAUSED)
     wrong = "the node has paused: it does not reach a majority of the cluster's nodes"
@@ -204,7 +201,7 @@ def member_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     running = excused | {node.name for node in evidence.broker.nodes if node.running}
     missing = missing_nodes(stack, [{"name": name, "running": True} for name in running])
     lacking = incomplete_queues(
-        evidence.broker.every_queue, [broker.node for broker in stack.brokers], excused
+        map(vars, evidence.every_queue), [broker.node for broker in stack.brokers], excused
     )
     if not (wrong := missing + lacking):
         return None
@@ -225,43 +222,43 @@ CLEAR_LIMIT = {
 def bad_credentials(stack: Stack, evidence: Evidence) -> Finding | None:
     """RabbitMQ refuses the password of the application's user or of the administrator."""
     broker, login = evidence.broker_details, evidence.login
-    if login and login["code"] == REFUSED:
-        return Finding(f"RabbitMQ refuses the user `{login['username']}`", (login["text"],))
-    if broker["status"] == UNAUTHORIZED and not without_database(evidence):
-        return Finding(f"RabbitMQ refuses the user `{stack.accounts['admin'].username}`", (broker["fault"],))
+    if login and login.code == REFUSED:
+        return Finding(f"RabbitMQ refuses the user `{login.username}`", (login.text,))
+    if broker.status == UNAUTHORIZED and not without_database(evidence):
+        return Finding(f"RabbitMQ refuses the user `{stack.accounts['admin'].username}`", (broker.fault,))
     return None
 
 
 def vhost_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's virtual host does not exist, its user has no access, or a limit is reached."""
     login = evidence.login
-    if not login or login["code"] != NOT_ALLOWED:
+    if not login or login.code != NOT_ALLOWED:
         return None
-    vhost, user = login["vhost"], login["username"]
-    if limit := LIMIT.search(login["text"]):
+    vhost, user = login.vhost, login.username
+    if limit := LIMIT.search(login.text):
         whose = limit[1] or "vhost"
         command = CLEAR_LIMIT[whose].format(vhost=shlex.quote(vhost), user=shlex.quote(user))
         return Finding(
             f"RabbitMQ refuses the user `{user}`: the {whose}'s limit of {limit[2]} connections is reached",
-            (login["text"],),
+            (login.text,),
             why="no further client can connect",
             command=f"{command}   # on {evidence.host}; or raise it where it is set",
             by_hand=True,
         )
-    known = [vhost["name"] for vhost in evidence.broker_details["vhosts"]]
+    known = [vhost["name"] for vhost in evidence.broker_details.vhosts]
     what = f"the user `{user}` has no access to it" if vhost in known else "it does not exist"
-    return Finding(f"the application cannot use the virtual host `{vhost}`: {what}", (login["text"],))
+    return Finding(f"the application cannot use the virtual host `{vhost}`: {what}", (login.text,))
 
 
 def permission_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's user lacks permissions in its virtual host."""
     vhost, user = stack.app.vhost, stack.app.account.username
     broker = evidence.broker_details
-    if vhost not in [vhost["name"] for vhost in broker["vhosts"]] or not _changed_definitions(evidence):
+    if vhost not in [vhost["name"] for vhost in broker.vhosts] or not _changed_definitions(evidence):
         return None
     permissions = [
         permission
-        for permission in broker["permissions"]
+        for permission in broker.permissions
         if (permission["vhost"], permission["user"]) == (vhost, user)
     ]
     if not permissions:
@@ -294,7 +291,7 @@ def inequivalent_arg(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def guest_enabled(stack: Stack, evidence: Evidence) -> Finding | None:
     """The user `guest` exists, whose password is known to everybody."""
-    users = {user["name"]: user for user in evidence.broker_details["users"]}
+    users = {user["name"]: user for user in evidence.broker_details.users}
     if "guest" not in users or not _changed_definitions(evidence):
         return None
     tags = users["guest"].get("tags") or []
@@ -316,7 +313,7 @@ def _seen_changes(stack: Stack, evidence: Evidence) -> list[str]:
     """
     if evidence.broker.status == UNAUTHORIZED:
         return [evidence.broker.fault]
-    if not evidence.has_status or not evidence.speaks_for(stack):
+    if not evidence.speaks_for(stack):
         return []
     app, existing = stack.app, evidence.broker.queues_of(stack.app.vhost)
     return [f"the vhost `{app.vhost}` has no queue `{name}`" for name in app.queues if name not in existing]

@@ -6,6 +6,7 @@ from ...messages.durations import rough
 from ...messages.phrases import counted
 from ...rabbitmq.deprecated_features import PERMIT, TRANSIENT_QUEUES
 from ...rabbitmq.objects import CONVERTING, TICK_QUEUE
+from ...stack.broker_figures import Queue
 from ...stack.model import Stack
 from ...version import numbers
 from .. import dead_letter_policies, task_routes
@@ -15,11 +16,10 @@ from ..evidence import Evidence
 from ..finding import QUEUE, Finding, subject_of
 from ..flow import tasks_wait
 from ..limits import AT_ONCE, LONG, NEVER, STALLED
-from ..servers import Queue
 
 
 def _objects(stack: Stack, evidence: Evidence) -> BrokerObjects | None:
-    answers = evidence.broker_details["objects"].get(stack.app.name)
+    answers = evidence.broker_details.objects.get(stack.app.name)
     return BrokerObjects.from_answers(answers) if answers else None
 
 
@@ -45,7 +45,7 @@ def wrong_bindings(stack: Stack, evidence: Evidence) -> Finding | None:
 def transient_queues(stack: Stack, evidence: Evidence) -> Finding | None:
     """A worker takes no tasks, because RabbitMQ refuses its queues for commands and events."""
     # After a fix the worker's log keeps the refusal until the worker has connected again.
-    if evidence.node_files["settings"].get(f"deprecated_features.permit.{TRANSIENT_QUEUES}") == "true":
+    if evidence.broker_details.node.settings.get(f"deprecated_features.permit.{TRANSIENT_QUEUES}") == "true":
         return None
     consumed = {name for name, queue in evidence.broker.queues_of(stack.app.vhost).items() if queue.consumers}
     for worker in (worker for worker in stack.app.workers if not consumed.issuperset(worker.queues)):
@@ -97,11 +97,11 @@ def classic_queues(stack: Stack, evidence: Evidence) -> Finding | None:
         )
         return Finding(wrong, command="./inv up --full   # resumes the conversion", patience=LONG)
     names = [queue.name for queue in _classic_queues(stack, evidence)]
-    if not names or len(stack.brokers) < 2 or not evidence.broker.is_full:
+    if not names or len(stack.brokers) < 2 or not evidence.broker_details.answered:
         return None
     command = "./inv up --full   # keeps the waiting tasks"
     if stack.app.queue_type != "quorum":
-        celery = numbers(evidence.app["packages"].get("celery", ""))
+        celery = numbers(evidence.app.packages.get("celery", ""))
         command = conversion_hint(is_celery_old=() < celery < WITH_QUORUM)
     elif set(names) <= set(stack.app.of_another_type):
         command = WITH_PRIORITIES
@@ -113,13 +113,13 @@ def messages_dropped(stack: Stack, evidence: Evidence) -> list[Finding]:
     """RabbitMQ has logged in the last day that it could not recover messages of the application's queues."""
     return [
         Finding(
-            f"RabbitMQ dropped {counted(one['count'], 'message')} of the queue `{one['queue']}` after an "
-            f"unclean shutdown, {rough(max(0.0, evidence.time - one['time']))} ago",
-            subject=subject_of(stack, QUEUE, one["queue"]),
+            f"RabbitMQ dropped {counted(one.count, 'message')} of the queue `{one.queue}` after an "
+            f"unclean shutdown, {rough(max(0.0, evidence.time - one.time))} ago",
+            subject=subject_of(stack, QUEUE, one.queue),
             own=True,
             harmless=True,
             patience=AT_ONCE,
         )
-        for one in evidence.status["dropped"]
-        if one["vhost"] == stack.app.vhost and one["queue"] != TICK_QUEUE
+        for one in evidence.status.dropped
+        if one.vhost == stack.app.vhost and one.queue != TICK_QUEUE
     ]

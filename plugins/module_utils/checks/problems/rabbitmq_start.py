@@ -62,7 +62,7 @@ def node_down(stack: Stack, evidence: Evidence) -> Finding | None:
     fault = "" if evidence.broker.status == UNAUTHORIZED else evidence.broker.fault
     if BROKER not in evidence.services:
         return _out_of_reach(stack, evidence, fault) if fault else None
-    is_closed = evidence.login is not None and "Connection refused" in evidence.login["text"]
+    is_closed = evidence.login is not None and "Connection refused" in evidence.login.text
     found = down(evidence, BROKER)
     return found or without_database(evidence) or server_finding(evidence, BROKER, fault, is_closed=is_closed)
 
@@ -72,10 +72,10 @@ def without_database(evidence: Evidence) -> Finding | None:
     it would refuse a wrong password. The log cannot tell, since the disk was full or errors have flooded it.
     """
     broker, login = evidence.broker_details, evidence.login
-    if broker["status"] != UNAUTHORIZED or not login or login["code"] != -1 or "timed out" in login["text"]:
+    if broker.status != UNAUTHORIZED or not login or login.code != -1 or "timed out" in login.text:
         return None
     return Finding(
-        "RabbitMQ is running, but cannot authenticate any user", (broker["fault"], f"AMQP: {login['text']}"),
+        "RabbitMQ is running, but cannot authenticate any user", (broker.fault, f"AMQP: {login.text}"),
         service=BROKER, why="its internal database has crashed, for example after a full disk", by_hand=True,
         command=f"./inv restart {BROKER}",
     )  # fmt: skip
@@ -126,10 +126,10 @@ def root_owned_files(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def cookie_permissions(stack: Stack, evidence: Evidence) -> Finding | None:
     """Other users can read the Erlang cookie, or the node cannot."""
-    cookie = evidence.node_files["cookie"]
-    if not cookie or not cookie["there"]:
+    cookie = evidence.broker_details.node.cookie
+    if not cookie or not cookie.there:
         return None
-    path, mode, user = cookie["path"], cookie["mode"], cookie["user"]
+    path, mode, user = cookie.path, cookie.mode, cookie.user
     log_line = cut_lines(start_error(evidence, f"(?i){COOKIE}.*(eacces|owner only)"))
     if int(mode, 8) & 0o077:
         return Finding(f"`{path}` has mode `{mode}`, which lets others read it", log_line)
@@ -141,16 +141,16 @@ def cookie_permissions(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def hostname_unresolvable(stack: Stack, evidence: Evidence) -> Finding | None:
     """The host name in the node's name does not resolve, or resolves to another machine."""
-    name, resolution = evidence.node_files["name"], evidence.node_files["resolves"]
-    if not resolution or resolution["here"]:
+    name, resolution = evidence.broker_details.node.name, evidence.broker_details.node.resolves
+    if not resolution or resolution.here:
         return None
     log_line = cut_lines(start_error(evidence, "epmd error for host"))
-    host = resolution["host"]
-    if resolution["error"]:
+    host = resolution.host
+    if resolution.error:
         return Finding(
-            f"the host `{host}` of the node `{name}` does not resolve: {resolution['error']}", log_line
+            f"the host `{host}` of the node `{name}` does not resolve: {resolution.error}", log_line
         )
-    addresses = ", ".join(resolution["addresses"])
+    addresses = ", ".join(resolution.addresses)
     return Finding(f"the host `{host}` of the node `{name}` is {addresses}, not this machine", log_line)
 
 
@@ -180,17 +180,17 @@ def feature_flags(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def new_series(stack: Stack, evidence: Evidence) -> Finding | None:
     """apt offers another series of RabbitMQ, as it does once the host has the sources of a newer system."""
-    broker = evidence.status["offered_broker"]
+    broker = evidence.status.offered_broker
     if not broker:
         return None
-    old, new = (".".join(map(str, numbers(version))) for version in (broker["installed"], broker["offered"]))
+    old, new = (".".join(map(str, numbers(version))) for version in (broker.installed, broker.offered))
     wrong, command = f"apt offers RabbitMQ {new} in place of {old}", "./inv up --upgrade"
     if upgrade_refusal(old, new):
         wrong = f"apt offers RabbitMQ {new}, which cannot open the data of the installed {old}"
         command = "./inv rebuild   # the steps are in docs/upgrading.md"
     line = (
         "apt holds this upgrade back"
-        if broker["is_held"]
+        if broker.is_held
         else "an upgrade of the host's packages would install it"
     )
     return Finding(wrong, (line,), own=True, harmless=True, command=command, by_hand=True)

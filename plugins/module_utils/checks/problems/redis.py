@@ -5,14 +5,16 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from ...facts.sections.redis import WRITES
 from ...stack.model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEARLY_FULL, NEVER, SHORT, STALLED
-from ..servers import REFUSED, WRITES
 from .service import down, server_finding, service_of
 
 REDIS = "redis-server"
+# Redis' errors for a login or a command that it refuses.
+REFUSED = ("WRONGPASS", "NOAUTH", "NOPERM")
 # Lines that end an attempt to start, successful or not.
 FATAL = re.compile(
     r"can't open config file|can't open the (?:RDB|append-only|append log) file .* for reading"
@@ -130,7 +132,7 @@ def server_down(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def rdb_permission(stack: Stack, evidence: Evidence) -> Finding | None:
     """The last save or start failed because Redis' data directory belongs to another account."""
-    settings = evidence.redis_details["settings"]
+    settings = evidence.redis_details.settings
     wrong = evidence.drift(re.escape(settings.get("dir") or "/redis"), "directory", "tree")
     log_line = evidence.last_line(REDIS, "for saving: Permission denied")
     if evidence.fails(REDIS) and not log_line:
@@ -155,7 +157,7 @@ def overcommit(stack: Stack, evidence: Evidence) -> Finding | None:
     """A save failed because the kernel's overcommit setting did not allow Redis to fork."""
     log_line = evidence.last_line(REDIS, "Can't save in background: fork: Cannot allocate memory")
     failed = evidence.redis.cannot_save
-    setting = evidence.system["overcommit"]
+    setting = evidence.system.overcommit
     if not log_line or not failed or setting == "1":
         return None
     return Finding(
@@ -165,8 +167,8 @@ def overcommit(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def out_of_memory(stack: Stack, evidence: Evidence) -> Finding | None:
     """Redis has reached its memory limit and refuses every write, or it soon will."""
-    used, most = evidence.redis.used_memory, evidence.redis.maxmemory
-    if not most or used <= NEARLY_FULL * most or evidence.redis.maxmemory_policy != "noeviction":
+    used, most = evidence.redis.memory.used_memory, evidence.redis.memory.maxmemory
+    if not most or used <= NEARLY_FULL * most or evidence.redis.memory.maxmemory_policy != "noeviction":
         return None
     is_full, is_own = used >= most, REDIS not in stack.managed and not stack.found
     is_changed = bool(evidence.drift("", "settings"))
@@ -187,7 +189,7 @@ def out_of_memory(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
     """Redis may evict keys, such as results of tasks, when its memory is full."""
-    policy = evidence.redis.maxmemory_policy
+    policy = evidence.redis.memory.maxmemory_policy
     if REDIS in stack.managed and policy.startswith("allkeys"):
         lost = "results" if stack.has_amqp else "tasks and results"
         wrong = f"Redis may evict {lost}: maxmemory-policy is `{policy}`"
@@ -196,10 +198,10 @@ def eviction(stack: Stack, evidence: Evidence) -> Finding | None:
     # A policy that the inventory declares is no problem; `smoke` warns of its risk.
     if policy in ("", "noeviction") or not evidence.drift("", "settings"):
         return None
-    evicted = evidence.redis_details["info"].get("evicted_keys", "?")
+    evicted = evidence.redis_details.info.get("evicted_keys", "?")
     return Finding(
         f"Redis may evict results: maxmemory-policy is `{policy}`, not `noeviction`",
-        (f"evicted_keys:{evicted}", f"maxmemory:{evidence.redis.maxmemory}"),
+        (f"evicted_keys:{evicted}", f"maxmemory:{evidence.redis.memory.maxmemory}"),
         service=REDIS,
     )
 
@@ -208,23 +210,23 @@ def fd_limit(stack: Stack, evidence: Evidence) -> Finding | None:
     """The limit of open files of Redis or RabbitMQ is so low that it refuses clients."""
     for process in evidence.processes:
         service = service_of(process)
-        server = process["name"].startswith(("redis-server", "valkey-server", "beam"))
-        if server and service in evidence.services and 0 < process["files"] < FEW_FILES:
+        server = process.name.startswith(("redis-server", "valkey-server", "beam"))
+        if server and service in evidence.services and 0 < process.files < FEW_FILES:
             log_line = evidence.last_line(service, "maxclients has been reduced|Too many open files|emfile")
             return Finding(
-                f"{service} may open only {process['files']} files, and every client needs one", (log_line,)
+                f"{service} may open only {process.files} files, and every client needs one", (log_line,)
             )
     return None
 
 
 def auth(stack: Stack, evidence: Evidence) -> Finding | None:
-    """Redis refuses the stack's password."""
-    if evidence.redis.refusal is None:
+    """Redis refuses the stack's password, or a command of either depth."""
+    code, endpoint = evidence.redis.code or evidence.redis_details.code, stack.endpoints.redis
+    if code not in REFUSED:
         return None
-    (code, fault), endpoint = evidence.redis.refusal, stack.endpoints.redis
     return Finding(
         f"Redis at {endpoint.host}:{endpoint.port} refuses the stack's password ({code})",
-        (fault,),
+        (evidence.redis.fault or evidence.redis_details.fault,),
         service=REDIS,
     )
 
@@ -232,9 +234,9 @@ def auth(stack: Stack, evidence: Evidence) -> Finding | None:
 def password_missing(stack: Stack, evidence: Evidence) -> Finding | None:
     """Redis accepts clients without a password."""
     answer = evidence.redis_details
-    if not answer["open"] or stack.default_logins:
+    if not answer.open or stack.default_logins:
         return None
-    bind, mode = (answer["settings"].get(name, "?") for name in ("bind", "protected-mode"))
+    bind, mode = (answer.settings.get(name, "?") for name in ("bind", "protected-mode"))
     return Finding(
         "Redis accepts clients without a password",
         ("ACL GETUSER default: nopass", f"bind {bind}, protected-mode {mode}"),
@@ -246,7 +248,7 @@ def compromised(stack: Stack, evidence: Evidence) -> Finding | None:
     """Redis saves its data where other programs execute or trust files, as attackers make it do."""
     signs = [
         str(suspicion["message"])
-        for suspicion in evidence.facts["suspicions"]
+        for suspicion in evidence.facts.suspicions
         if "Redis" in str(suspicion["message"])
     ]
     return Finding(signs[0], tuple(signs[1:])) if signs else None

@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
+from ...facts.sections.redis import Replica
 from ...messages.durations import running_for
 from ...stack.model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
-from ..server_sections import NO_REPLICA, Replica, Sentinel, has_fault
 from .redis import REDIS
 from .service import SENTINEL, failure_finding
 
@@ -23,18 +21,20 @@ def sentinel_down(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def sentinel_quorum(stack: Stack, evidence: Evidence) -> Finding | None:
     """Too few sentinels answer this host for the election of a new master."""
-    answers = _sentinels(evidence)
-    answering = [host for host, answer in answers.items() if not has_fault(answer)]
+    answers = evidence.redis_details.group.sentinels
+    answering = [host for host, answer in answers.items() if not answer.fault]
     if len(answering) > len(answers) // 2 or _first(answering or list(answers)) != evidence.host:
         return None
-    silent = tuple(f"{host}: {answer['fault']}" for host, answer in answers.items() if has_fault(answer))
+    silent = tuple(f"{host}: {answer.fault}" for host, answer in answers.items() if answer.fault)
     return Finding(f"{len(answering)} of {len(answers)} sentinels answer, so no failover is possible", silent)
 
 
 def sentinel_disagreement(stack: Stack, evidence: Evidence) -> Finding | None:
     """The sentinel on this host names another master than most sentinels do."""
     masters = {
-        host: sentinel["master"] for host, sentinel in _sentinels(evidence).items() if not has_fault(sentinel)
+        host: sentinel.master
+        for host, sentinel in evidence.redis_details.group.sentinels.items()
+        if not sentinel.fault
     }
     own = masters.get(evidence.host)
     others = [master for master in masters.values() if master != own]
@@ -51,9 +51,9 @@ def masters(stack: Stack, evidence: Evidence) -> Finding | None:
     """No Redis node is master, or this host's Redis is a second master that the sentinels have not
     elected.
     """
-    nodes = {host: node for host, node in _nodes(evidence).items() if not has_fault(node)}
-    master_hosts = [host for host, node in nodes.items() if node["role"] == "master"]
-    lines = tuple(f"{host}: {node['role']} {node['master']}".rstrip() for host, node in nodes.items())
+    nodes = {host: node for host, node in evidence.redis_details.group.nodes.items() if not node.fault}
+    master_hosts = [host for host, node in nodes.items() if node.role == "master"]
+    lines = tuple(f"{host}: {node.role} {node.master}".rstrip() for host, node in nodes.items())
     if not master_hosts and _first(list(nodes)) == evidence.host:
         return Finding("no Redis server is the master, so none accepts writes", lines)
     elected = _elected_master(stack, evidence)
@@ -79,31 +79,21 @@ def read_only_replica(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def replica_link(stack: Stack, evidence: Evidence) -> Finding | None:
     """The Redis on this host is a replica and has lost the connection to its master."""
-    own = NO_REPLICA | _nodes(evidence).get(evidence.host, NO_REPLICA)
-    if own["role"] != "slave" or own["link"] == "up":
+    own = evidence.redis_details.group.nodes.get(evidence.host) or Replica()
+    if own.role != "slave" or own.link == "up":
         return None
     log_line = evidence.last_line(REDIS, "MASTER|master|Unable to AUTH|Failed to resolve")
     return Finding(
-        f"Redis on {evidence.host} has lost its master {own['master']}: the link is {own['link']}",
+        f"Redis on {evidence.host} has lost its master {own.master}: the link is {own.link}",
         (log_line,),
     )
 
 
 def is_settling(stack: Stack, evidence: Evidence) -> bool:
     """Whether the roles of the Redis nodes are wrong, but this host's servers have only just started."""
-    starts = [evidence.service(name)["since"] for name in (REDIS, SENTINEL)]
+    starts = [evidence.service(name).since for name in (REDIS, SENTINEL)]
     is_young = evidence.runs(SENTINEL) and running_for(max(starts), evidence.time) < SETTLING
     return is_young and bool(masters(stack, evidence) or replica_link(stack, evidence))
-
-
-def _nodes(evidence: Evidence) -> Mapping[str, Replica]:
-    """The replication state that each Redis node reported to this host, by the node's host."""
-    return evidence.redis_details["group"]["nodes"]
-
-
-def _sentinels(evidence: Evidence) -> Mapping[str, Sentinel]:
-    """The answer that each sentinel gave to this host, by the sentinel's host."""
-    return evidence.redis_details["group"]["sentinels"]
 
 
 def _first(hosts: list[str]) -> str:
@@ -113,7 +103,9 @@ def _first(hosts: list[str]) -> str:
 
 def _elected_master(stack: Stack, evidence: Evidence) -> str:
     """The host that most sentinels call master, "" if no sentinel names one."""
-    masters = [sentinel["master"] for sentinel in _sentinels(evidence).values() if not has_fault(sentinel)]
+    masters = [
+        sentinel.master for sentinel in evidence.redis_details.group.sentinels.values() if not sentinel.fault
+    ]
     most = max(masters, key=masters.count, default="")
     nodes = stack.replication.nodes if stack.replication else ()
     return next((node.on for node in nodes if node.host == most), "")

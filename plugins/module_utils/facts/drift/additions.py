@@ -6,6 +6,7 @@ import shlex
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from ...messages.hints import Note
 from ...records.ledger import Entry
 from ...releases import repair
 from ...releases.manifest import Manifest
@@ -13,11 +14,8 @@ from ...releases.side_by_side import VersionedDirectory
 from ...virtualenv import contents
 from ..failure.drop_ins import UNIT_FOLDERS, changes_unit, turning_off, unit_files, unit_of
 
-# {message, hint}
-Addition = dict[str, str]
 
-
-def of_units(entries: Sequence[Entry], folders: Sequence[Path] = UNIT_FOLDERS) -> Iterator[Addition]:
+def of_units(entries: Sequence[Entry], folders: Sequence[Path] = UNIT_FOLDERS) -> Iterator[Note]:
     """Yield a warning for each file, added by hand, that changes or replaces the systemd unit of a service in
     these ledger entries.
     """
@@ -29,7 +27,7 @@ def of_units(entries: Sequence[Entry], folders: Sequence[Path] = UNIT_FOLDERS) -
             yield {"message": changes_unit(path, entry["name"]), "hint": hint}
 
 
-def of_environments(entries: Sequence[Entry], damaged: set[str]) -> Iterator[Addition]:
+def of_environments(entries: Sequence[Entry], damaged: set[str]) -> Iterator[Note]:
     """Yield a warning for each package that was installed by hand into a virtual environment in use.
     Environments in `damaged` are skipped, because they are built again.
     """
@@ -52,7 +50,7 @@ def of_environments(entries: Sequence[Entry], damaged: set[str]) -> Iterator[Add
             }
 
 
-def of_redis(entry: Entry, users: Sequence[str]) -> Iterator[Addition]:
+def of_redis(entry: Entry, users: Sequence[str]) -> Iterator[Note]:
     """Yield a warning for each of `users`, the undeclared accounts of the Redis in a ledger entry."""
     tls = " --tls" if str(entry["port"]) in entry["declared"].get("tls-port", ()) else ""
     client = f"redis-cli -h {entry['host']} -p {entry['port']}{tls} --askpass"

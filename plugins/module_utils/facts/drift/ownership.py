@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from ...host import accounts, files
 from ...host.layout import HERE
+from ...messages.hints import Note
 from ...messages.phrases import counted
 from ...packages.contents import Contents, Loss
 from ...placement.permission_rules import Owners, Tree, paths_with_own_entry
@@ -24,7 +25,6 @@ from ...redis import persistence
 from ...releases.permissions import trees_of
 from . import closed_folders, intrusion, root_daemons
 from .differences import drift
-from .findings import Finding
 
 # Of a tree or of each package, so many differences are reported.
 MOST = 5
@@ -50,7 +50,7 @@ class Ownership:
         )
         self.contents = {ledger.owner: Contents.read(ledger) for ledger in self.ledgers}
 
-    def drift(self, ledger: Ledger) -> tuple[list[Difference], list[Finding]]:
+    def drift(self, ledger: Ledger) -> tuple[list[Difference], list[Note]]:
         """Check the paths of a ledger's packages, and the owners and modes in its directory trees; returns
         the differences, and the signs of an intrusion. A folder stands for the differences in it.
         """
@@ -84,7 +84,7 @@ class Ownership:
 
         return closed_folders.differences(self.ledgers, list(self.contents.values()), is_ours)
 
-    def faults(self, ledger: Ledger) -> list[Finding]:
+    def faults(self, ledger: Ledger) -> list[Note]:
         """The reasons to change no file of a ledger: signs of an intrusion, and services started as root."""
         faults = [
             finding_of(finding)
@@ -95,9 +95,9 @@ class Ownership:
         faults += [finding_of(finding) for finding in intrusion.of_redis(ledger.entries, self.password)]
         return [*faults, *root_daemons.daemons(ledger.entries)]
 
-    def restore(self) -> list[Finding]:
+    def restore(self) -> list[Note]:
         """Restore owners and modes; returns why some were not restored. Raises OSError and CannotSave."""
-        faults: list[Finding] = []
+        faults: list[Note] = []
         closed = []
         for ledger in self.ledgers:
             try:
@@ -108,7 +108,7 @@ class Ownership:
         closed = [] if self.changes.check else closed
         return faults + [fault for ledger in closed for fault in self._restore(ledger)]
 
-    def _restore(self, ledger: Ledger) -> list[Finding]:
+    def _restore(self, ledger: Ledger) -> list[Note]:
         if faults := self.faults(ledger):
             return faults
         self.contents[ledger.owner].restore(self.changes, creates=False)
@@ -135,7 +135,7 @@ class Ownership:
     def _walk(self, tree: Tree, act: bool, limit: int = FULL_LIMIT) -> Walk:
         return Walk(tree, self.owners, self.single, self.trees - {str(tree.path)}, act, limit)
 
-    def _single(self, entry: Entry) -> list[Finding]:
+    def _single(self, entry: Entry) -> list[Note]:
         """Restore the owner and mode of the file, directory or link in a ledger entry; returns the faults
         that prevent it. A missing path is left to `up`.
         """
@@ -172,7 +172,7 @@ class Ownership:
                 self.changes.make(f"Redis at {server.address}", "cannot save\n", "saved\n", save)
 
 
-def finding_of(sign: Sign) -> Finding:
+def finding_of(sign: Sign) -> Note:
     """Convert a sign of an intrusion to the {message, hint} that a module's result has."""
     return {"message": sign.message, "hint": sign.hint}
 

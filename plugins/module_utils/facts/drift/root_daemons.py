@@ -7,13 +7,13 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ...host import ports, processes
+from ...messages.hints import ProcessNote
 from ...records.ledger import Entry
-from .findings import RootDaemon
 
 SUBCOMMANDS = ("beat", "worker", "flower")
 
 
-def daemons(entries: Iterable[Entry], proc: Path = processes.PROC) -> list[RootDaemon]:
+def daemons(entries: Iterable[Entry], proc: Path = processes.PROC) -> list[ProcessNote]:
     """Find the processes that were started by hand as root and run the program of a service in these ledger
     entries.
     """
@@ -65,7 +65,7 @@ def _directory(pid: int, proc: Path) -> str:
         return ""
 
 
-def _daemon(entry: Entry, process: processes.Process) -> RootDaemon:
+def _daemon(entry: Entry, process: processes.Process) -> ProcessNote:
     # Without options, which may be secrets.
     words = ports.leading_words(process.arguments)
     subcommand = _subcommand(process.arguments)

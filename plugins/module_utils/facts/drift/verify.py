@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from ...messages.hints import Note
 from ...messages.phrases import NOT_RUNNING
 from ...rabbitmq import declared
 from ...records import current_run, passwords, seal
@@ -20,7 +21,6 @@ from ...services.control import SupervisorError
 from ...services.supervisor import states
 from . import additions, intrusion, root_daemons
 from .differences import drift
-from .findings import Finding
 from .ownership import Ownership, finding_of
 
 # The ledger in which the module `packages` records package repositories.
@@ -103,7 +103,7 @@ def verify(
 
 def ownership_drift(
     ledgers: Sequence[Ledger], redis_password: str, is_quick: bool = True
-) -> tuple[list[Difference], list[Finding]]:
+) -> tuple[list[Difference], list[Note]]:
     """Find wrong owners or modes, damaged packages, closed folders, and Redis servers that cannot save;
     returns these differences, and the signs of an intrusion.
     """
@@ -161,14 +161,12 @@ def service_drift(pairs: Sequence[tuple[str, Entry]], root: Path) -> tuple[list[
     return differences, sorted({services[name] for name, state in service_states.items() if state["running"]})
 
 
-def settings_drift(
-    pairs: Sequence[tuple[str, Entry]], password: str
-) -> tuple[list[Difference], list[additions.Addition]]:
+def settings_drift(pairs: Sequence[tuple[str, Entry]], password: str) -> tuple[list[Difference], list[Note]]:
     """Compare the running Redis servers in `pairs` of (role, ledger entry) with their declared settings;
     returns the differences, and warnings about undeclared accounts.
     """
     differences: list[Difference] = []
-    added: list[additions.Addition] = []
+    added: list[Note] = []
     for owner, entry in (pair for pair in pairs if pair[1]["kind"] == "settings"):
         try:
             outcome = Server.of(entry, password).predict()

@@ -9,9 +9,9 @@ import subprocess
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 
-from ...checks.sections import NO_SERVICE
+from ... import from_json
 from ...host import programs
 from ...host.layout import LINUX
 from ...in_application import facts
@@ -52,7 +52,7 @@ def collect(question: Question) -> dict[str, AppFacts]:
 
 
 def _ask(question: Question) -> AppFacts:
-    """Import one application in a subprocess and return its facts, or {fault} if that fails. Raises
+    """Import one application in a subprocess and return its facts, or a `fault` if that fails. Raises
     subprocess.TimeoutExpired.
     """
     if question.docker:
@@ -60,7 +60,7 @@ def _ask(question: Question) -> AppFacts:
     home = Path(question.app.home)
     python = home / "venv/bin/python"
     if not python.exists():
-        return {"fault": f"`{python}` {NO_PYTHON}"}
+        return AppFacts(fault=f"`{python}` {NO_PYTHON}")
     definition = _definition(question)
     working_dir = definition.get("working_dir", "")
     directory = Path(working_dir) if working_dir and Path(working_dir).is_dir() else Path("/")
@@ -72,22 +72,22 @@ def _ask(question: Question) -> AppFacts:
     try:
         done = import_check.run(python, program, directory, user, file, deadline(question))
     except (KeyError, OSError) as error:
-        return {"fault": f"the application cannot be inspected: {error}"}
+        return AppFacts(fault=f"the application cannot be inspected: {error}")
     return read(done.stdout, done.stderr, question.app.module)
 
 
 def _in_container(question: Question, docker: DockerFacts) -> AppFacts:
-    """Collect an application's facts in the first of its running containers; {fault} if none runs."""
-    states = {name: NO_SERVICE | state for name, state in docker["services"].items()}
-    running = [name for name in question.services if name in states and states[name]["container"]]
-    chosen = [name for name in running if name.startswith("stack-") and states[name]["state"] != "paused"]
+    """Collect an application's facts in the first of its running containers; a `fault` if none runs."""
+    states = docker.services
+    running = [name for name in question.services if name in states and states[name].container]
+    chosen = [name for name in running if name.startswith("stack-") and states[name].state != "paused"]
     if not chosen:
-        return {"fault": "no container of the application runs"}
+        return AppFacts(fault="no container of the application runs")
     state, app = states[chosen[0]], question.app
-    launch = [f"{LINUX.libexec}/launch", "--environment-file", state["environment_file"], "--"]
+    launch = [f"{LINUX.libexec}/launch", "--environment-file", str(state.environment_file), "--"]
     workers = [worker.name for worker in app.workers]
     program = [f"{app.home}/venv/bin/python", "-c", *pack.program(facts), app.module, *workers]
-    argv = ["docker", "exec", str(state["container"]), *launch, *program]
+    argv = ["docker", "exec", str(state.container), *launch, *program]
     done = programs.run(argv, DEADLINE)
     return read(done.stdout, done.stderr, app.module)
 
@@ -106,17 +106,16 @@ def _secrets_of(question: Question) -> list[str]:
 
 def read(output: str, errors: str, module: str = "") -> AppFacts:
     """Parse an application's facts from the output of facts.py, ignoring what the application printed before
-    them. Without facts, returns {fault} with the last line of `errors`.
+    them. Without facts, returns a `fault` with the last line of `errors`.
     """
     if answer := import_check.document(output):
-        if "ignored" in answer:
-            answer["ignored"] = [
-                note["message"] for note in unheeded_settings.notes(module, answer["ignored"])
-            ]
-        if "mixed" in answer:
-            answer["mixed"] = [unheeded_settings.describe_renaming(setting) for setting in answer["mixed"]]
-        return cast(AppFacts, answer)
-    return {"fault": (errors.strip().splitlines() or ["the application printed nothing"])[-1]}
+        found = from_json.read(AppFacts, answer)
+        found.ignored = [
+            one["message"] for one in unheeded_settings.notes(module, answer["ignored_settings"])
+        ]
+        found.mixed = [*map(unheeded_settings.describe_renaming, answer["old_settings"])]
+        return found
+    return AppFacts(fault=(errors.strip().splitlines() or ["the application printed nothing"])[-1])
 
 
 def _definition(question: Question) -> Mapping[str, Any]:

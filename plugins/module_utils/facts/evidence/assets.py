@@ -11,10 +11,10 @@ from html.parser import HTMLParser
 from pathlib import Path
 from urllib.parse import quote, unquote, urljoin, urlsplit
 
-from ...checks.sections import Attempt
 from ...host import ports
 from ...messages.phrases import some
 from ...services import site
+from ..sections.services import Attempt
 
 # At most so many files of a page are requested, within so many seconds.
 MOST, SECONDS = 20, 4.0
@@ -58,16 +58,16 @@ def check(url: str, page: site.Answer, folders: Sequence[str]) -> Attempt:
     having = {path: _folder_with(path, folders) for path in missing}
     if unbuilt := [path for path in missing if not having[path]]:
         fault = f"has a page that loads {some(unbuilt, 2)}, which the release does not have"
-        return Attempt(fault=fault, is_sure=True, command=BUILD)
+        return Attempt(fault=fault, command=BUILD)
     own_port = urlsplit(url).port if not url.startswith(site.UNIX) else None
     # A proxy usually serves static files by itself.
     if not missing or any(
         one["port"] in PROXY_PORTS and one["port"] != own_port for one in ports.listeners()
     ):
-        return Attempt(fault="", is_sure=True)
+        return Attempt()
     fault = f"has a page that loads {some(missing, 2)}, which it does not serve"
     remedy = f"let a proxy such as nginx, or the application with WhiteNoise, serve {having[missing[0]]}"
-    return Attempt(fault=fault, is_sure=True, command=f"{remedy} ({MANUAL})")
+    return Attempt(fault=fault, command=f"{remedy} ({MANUAL})")
 
 
 def _not_served(url: str, page: site.Answer) -> Iterator[str]:

@@ -15,7 +15,6 @@ from functools import partial
 from urllib.parse import quote, urlsplit
 
 from ...checks.limits import START_TIME
-from ...checks.sections import Attempt, ServiceState
 from ...network import tls
 from ...rabbitmq.amqp import REFUSED, AmqpError, Connection
 from ...rabbitmq.management_api import ApiError
@@ -26,13 +25,14 @@ from ...services.description import Service
 from ...services.environment_file import variables_in
 from ...stack.model import BROKER
 from ...waiting import in_time
+from ..sections.services import Attempt, ServiceState
 from . import assets, redis
 from .question import Question
 from .rabbitmq_figures import TIMEOUT
 
 # Seconds for an answer; a web program may import the application at its first request.
 SECONDS = 8.0
-DONE = Attempt(fault="", is_sure=True)
+DONE = Attempt()
 ALARM = (
     "sudo rabbitmq-diagnostics status   # run this on RabbitMQ's host; then free disk space or memory, "
     "whichever the alarm names"
@@ -59,14 +59,14 @@ def collect(
     }
     acts |= {f"page {name}": partial(request, url, [""]) for name, url in question.pages.items()}
     programs = (one for app in question.stack.apps for one in app.programs if one.service in states)
-    names = {one.service: one.name for one in programs if states[one.service]["running"]}
+    names = {one.service: one.name for one in programs if states[one.service].running}
     for name, entry in supervisor.recorded(list(names), question.ledgers).items() if names else ():
         service = supervisor.service_of_entry(entry)
         ready = service.ready
         if ready.http or ((ready.tcp or ready.file) and site.is_web(names[name], service.command)):
             url = ready.http or (f"http://{ready.tcp}/" if ready.tcp else f"{site.UNIX}{ready.file}:/")
             domains = site.domains(ready.domain or site.OF_RELEASE, service.working_dir)
-            is_settled = (states[name]["since"] or 0) < time.time() - START_TIME
+            is_settled = (states[name].since or 0) < time.time() - START_TIME
             acts[f"page {name}"] = partial(request, url, domains, is_settled=is_settled, service=service)
             of_assets[name] = partial(request_assets, url, domains, service)
     acts = {key: act for key, act in acts.items() if not question.stack.alerts.ignores(key.partition(" ")[2])}
@@ -102,7 +102,7 @@ def send(question: Question) -> Attempt:
         command = fix and f"redis-cli -h {end.host} -p {end.port}{options} {fix}"
         return Attempt(fault=str(error), is_sure=error.code != "NOPERM", command=command)
     except (OSError, NotReady) as error:
-        return Attempt(fault=str(error), is_sure=True)
+        return Attempt(fault=str(error))
     return DONE
 
 
@@ -147,15 +147,15 @@ def request(
         return Attempt(fault=f"does not answer at {url}: {error}", is_sure=is_settled)
     if answer.status < 500:
         return DONE
-    failed = Attempt(fault=f"answers {answer}", is_sure=True)
+    command = ""
     if service and variables_in(service.environment_file).get("DJANGO_SETTINGS_MODULE"):
         page = urlsplit(answer.url)
         asked = f"{json.dumps(page.path)}, HTTP_HOST={json.dumps(page.netloc)}, secure=True, follow=True"
         code = shlex.quote(f"from django.test import Client; Client().get({asked})")
-        failed["command"] = (
+        command = (
             f"./inv run -- python -m django shell -c {code}   # shows the error, which Django has not logged"
         )
-    return failed
+    return Attempt(fault=f"answers {answer}", command=command)
 
 
 def request_assets(url: str, domains: list[str], service: Service) -> Attempt:

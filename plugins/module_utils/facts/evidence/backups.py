@@ -7,7 +7,7 @@ from datetime import datetime
 from pathlib import Path
 
 from ...backup import archive, service
-from ...checks.sections import DailyBackup
+from ..sections.services import DailyBackup
 from .question import Question
 from .status import BACKUP as SERVICE
 from .status import BACKUP_SETTINGS as FILE
@@ -22,9 +22,6 @@ def collect(question: Question, file: Path = FILE) -> DailyBackup | None:
         return None
     made, place = service.newest(settings) or (None, None)
     due = service.next_backup_time(settings["at"], made, datetime.now()).timestamp()
-    return {
-        "newest": made.timestamp() if made else 0,
-        # With new settings the service starts anew, and makes at once what is missing.
-        "due": max(due, file.stat().st_mtime),
-        "fault": archive.fault(place) if place else "",
-    }
+    # With new settings the service starts anew, and makes at once what is missing.
+    due = max(due, file.stat().st_mtime)
+    return DailyBackup(made.timestamp() if made else 0, due, archive.fault(place) if place else "")

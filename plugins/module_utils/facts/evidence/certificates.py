@@ -5,12 +5,13 @@ from __future__ import annotations
 import ssl
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from ...checks.sections import NO_CERTIFICATE, Certificates, ServedCertificate
 from ...network import tls
 from ...stack.model import Endpoint
+from ..sections.services import Certificates, ServedCertificate
 from .question import Question
 
 TIMEOUT = 3.0
@@ -23,10 +24,8 @@ def collect(question: Question) -> Certificates | None:
     if not question.stack.tls:
         return None
     trusted = question.stack.tls.trusted
-    return {
-        "served": {name: served_certificate(end, trusted) for name, end in _tls_endpoints(question)},
-        "files": {} if question.docker else key_mismatches(tls.FOLDER),
-    }
+    served = {name: served_certificate(end, trusted) for name, end in _tls_endpoints(question)}
+    return Certificates(served, {} if question.docker else key_mismatches(tls.FOLDER))
 
 
 def _tls_endpoints(question: Question) -> Iterator[tuple[str, Endpoint]]:
@@ -52,21 +51,17 @@ def served_certificate(end: Endpoint, trusted: str) -> ServedCertificate:
     """Connect to the endpoint `end`, trusting the CAs in `trusted`, and return the validity dates of its
     certificate, or the error of the verification or the connection.
     """
-    seen: ServedCertificate = {**NO_CERTIFICATE, "host": end.host, "port": end.port}
-    context = tls.context(trusted)
+    seen, context = partial(ServedCertificate, end.host, end.port), tls.context(trusted)
     try:
         fields = _peer_certificate(end, context)
-        seen["begins"], seen["ends"] = map(
-            ssl.cert_time_to_seconds, (fields["notBefore"], fields["notAfter"])
-        )
     except ssl.SSLCertVerificationError as error:
-        seen |= {"code": error.verify_code, "error": error.verify_message}
-        if error.verify_code in OTHER_NAME:
-            context.check_hostname = False
-            seen["names"] = [value for _, value in _peer_certificate(end, context).get("subjectAltName", ())]
+        context.check_hostname = False
+        fields = _peer_certificate(end, context) if error.verify_code in OTHER_NAME else {}
+        names = [value for _, value in fields.get("subjectAltName", ())]
+        return seen(code=error.verify_code, error=error.verify_message, names=names)
     except OSError as error:
-        seen |= {"code": -1, "error": str(error.strerror or error)}
-    return seen
+        return seen(code=-1, error=str(error.strerror or error))
+    return seen(ssl.cert_time_to_seconds(fields["notBefore"]), ssl.cert_time_to_seconds(fields["notAfter"]))
 
 
 def _peer_certificate(end: Endpoint, context: ssl.SSLContext) -> dict[str, Any]:

@@ -11,28 +11,28 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
 from functools import partial
 from pathlib import Path
-from typing import cast
 
-from ...checks.evidence import Evidence
-from ...checks.facts_section import FactsSection
-from ...checks.sections import NO_SECTIONS, HostDocument, Pulse, Sections, ServiceState
-from ...checks.server_sections import NO_BROKER
+from ...checks.evidence import SCHEMA, Evidence, HostDocument
+from ...from_json import as_data
 from ...messages import masking
 from ...stack.model import Stack
 from ...waiting import in_time
 from ..drift import verify
 from ..preflight import host_facts
+from ..preflight.answer import HostFacts
+from ..sections.host import FactsSection
+from ..sections.rabbitmq import BrokerDetails
+from ..sections.services import Pulse, ServiceState
 from . import app, backups, certificates, failing, hosts, logs, processes, rabbitmq, redis, status, system
-from .question import Depth, DockerFacts, Question
+from .question import DockerFacts, Question
 
-SCHEMA = 2
 # Seconds after which a section counts as hanging; the requests in the sections have shorter limits.
 DEADLINE = 15.0
 # How often the services' states are read at most, and the seconds between.
 READS, PAUSE = 4, 0.25
 
 
-def _facts(question: Question) -> FactsSection:
+def _facts(question: Question) -> HostFacts:
     """Collect the host's facts, the same as for preflight. Differences in RabbitMQ's ledger are left out if
     the stack has no RabbitMQ of its own.
     """
@@ -48,11 +48,8 @@ def _facts(question: Question) -> FactsSection:
         },
         is_quick=False,
     )
-    section = cast(FactsSection, facts)
-    section["drift"] = [
-        change for change in section["drift"] if has_rabbitmq or change["owner"] != "rabbitmq"
-    ]
-    return section
+    facts["drift"] = [change for change in facts["drift"] if has_rabbitmq or change["owner"] != "rabbitmq"]
+    return facts
 
 
 def _states(question: Question) -> Pulse:
@@ -64,31 +61,31 @@ def _states(question: Question) -> Pulse:
         if not any(_is_restarted(state) for state in states.values()):
             break
         time.sleep(PAUSE)
-    return {"services": states}
+    return Pulse(states)
 
 
 def _is_restarted(service: ServiceState) -> bool:
-    return bool(service["state"] == "starting" and service["restarts"] and not service["reason"])
+    return bool(service.state == "starting" and service.restarts and not service.reason)
 
 
-# {name of a section: what returns that section alone}
-Collectors = Mapping[str, Callable[[Question], Sections]]
+# {name of a section: what returns it}; the fields of Evidence have the types.
+Collectors = Mapping[str, Callable[[Question], object]]
 # The sections that are the same for a stack on hosts and in containers.
 ANYWHERE: Collectors = {
-    "servers": lambda question: {"servers": status.servers(question)},
-    "system": lambda question: {"system": system.collect(question)},
-    "rabbitmq": lambda question: {"rabbitmq": rabbitmq.collect(question, Depth.FULL).answer},
-    "redis": lambda question: {"redis": redis.collect(question, Depth.FULL)},
-    "app": lambda question: {"app": app.collect(question)},
-    "certificates": lambda question: {"certificates": certificates.collect(question)},
+    "servers": status.servers,
+    "system": system.collect,
+    "rabbitmq": rabbitmq.details,
+    "redis": redis.details,
+    "app": app.collect,
+    "certificates": certificates.collect,
 }
 ON_HOSTS: Collectors = {
-    "facts": lambda question: {"facts": _facts(question)},
-    "pulse": lambda question: {"pulse": _states(question)},
-    "logs": lambda question: {"logs": logs.collect(question)},
-    "processes": lambda question: {"processes": processes.collect(question)},
-    "backup": lambda question: {"backup": backups.collect(question)},
-    "peers": lambda question: {"peers": hosts.silent_peers(question)},
+    "facts": _facts,
+    "pulse": _states,
+    "logs": logs.collect,
+    "processes": processes.collect,
+    "backup": backups.collect,
+    "peers": hosts.silent_peers,
     **ANYWHERE,
 }
 
@@ -98,18 +95,16 @@ def _content_changes(question: Question, ledgers: Path) -> FactsSection:
     username, password = question.login("admin")
     login = {"username": username, "password": password}
     verified = verify.verify(ledgers, login, question.login("redis")[1])
-    return {"drift": verified["drift"], "additions": verified.get("additions", [])}
+    return FactsSection(drift=verified["drift"], additions=verified.get("additions", []))
 
 
 def _in_containers(docker: DockerFacts) -> Collectors:
     """The collectors for a stack in containers, which use Docker's answers in place of a supervisor's."""
     return {
-        "facts": lambda question: {"facts": _content_changes(question, Path(docker["ledgers"]))},
-        "pulse": lambda _: {"pulse": {"services": docker["services"]}},
-        "logs": lambda _: {
-            "logs": {name: logs.without_routine(lines) for name, lines in docker["logs"].items()}
-        },
-        "processes": lambda _: {"processes": docker["processes"]},
+        "facts": lambda question: _content_changes(question, Path(docker.ledgers)),
+        "pulse": lambda _: Pulse(docker.services),
+        "logs": lambda _: {name: logs.without_routine(lines) for name, lines in docker.logs.items()},
+        "processes": lambda _: docker.processes,
         **ANYWHERE,
     }
 
@@ -124,45 +119,40 @@ def collect(question: Question, collectors: Collectors | None = None) -> HostDoc
     collectors = collectors or (_in_containers(question.docker) if question.docker else ON_HOSTS)
     started = time.monotonic()
 
-    def ask(collector: Callable[[Question], Sections]) -> tuple[Sections, str]:
+    def ask(collector: Callable[[Question], object]) -> tuple[object, str]:
         try:
             return collector(question), ""
         except Exception as error:  # any error is reported as the section's fault
-            return {}, f"{type(error).__name__}: {error}"
+            return None, f"{type(error).__name__}: {error}"
 
     seconds = DEADLINE + (app.deadline(question) - app.DEADLINE)
-    answers = in_time({name: partial(ask, collector) for name, collector in collectors.items()}, seconds)
-    late = Sections(), f"took longer than {seconds:g} s"
-    sections = Sections()
-    for section, _ in answers.values():
-        sections |= section
-    faults = {name: fault for name in collectors if (fault := answers.get(name, late)[1])}
-    if "logs" in collectors:
-        seen = Evidence(question.host, time.time(), sections)
-        section, fault = ask(
-            lambda _: {"access": tried} if (tried := failing.collect(question, seen)) else {}
-        )
-        sections, faults = sections | section, faults | ({"access": fault} if fault else {})
+    answers = dict.fromkeys(collectors, (None, f"took longer than {seconds:g} s")) | in_time(
+        {name: partial(ask, collector) for name, collector in collectors.items()}, seconds
+    )
+    seen = Evidence.of(
+        {name: one for name, (one, _) in answers.items()}, host=question.host, time=time.time()
+    )
+    if "logs" in collectors and any(tried := ask(lambda _: failing.collect(question, seen))):
+        answers["access"] = tried
     document: HostDocument = {
         "schema": SCHEMA,
         "host": question.host,
         "time": time.time(),
         "seconds": round(time.monotonic() - started, 3),
-        "sections": sections,
-        "faults": faults,
+        "sections": {name: as_data(one) for name, (one, fault) in answers.items() if not fault},
+        "faults": {name: fault for name, (_, fault) in answers.items() if fault},
     }
     secrets = [*question.secrets.values(), *app.secrets_of(question)]
-    masked: HostDocument = masking.masked(document, secrets, _names(question.stack, sections))
+    masked: HostDocument = masking.masked(document, secrets, _names(question.stack, seen.broker_details))
     return masked
 
 
-def _names(stack: Stack, sections: Sections) -> set[str]:
+def _names(stack: Stack, broker: BrokerDetails) -> set[str]:
     """The names that masking must keep, because checks compare them: the texts in the stack's model, and the
     broker's vhosts, users and queues.
     """
-    broker = NO_BROKER | ((NO_SECTIONS | sections)["rabbitmq"] or NO_BROKER)
-    names = [str(entry["name"]) for entry in (*broker["vhosts"], *broker["users"])]
-    return {*_texts(stack), *names, *(queue["name"] for queue in broker["queues"])}
+    names = [str(entry["name"]) for entry in (*broker.vhosts, *broker.users)]
+    return {*_texts(stack), *names, *(queue.name for queue in broker.queues or ())}
 
 
 def _texts(value: object) -> Iterator[str]:

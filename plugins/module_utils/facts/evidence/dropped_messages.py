@@ -9,9 +9,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from ...checks.limits import RECENT_DROP
-from ...checks.server_sections import Dropped
 from ...stack.model import BROKER
 from ..failure.log_times import time_of
+from ..sections.rabbitmq import Dropped
 from . import rabbitmq_files
 from .question import Question
 
@@ -26,7 +26,7 @@ def collect(question: Question) -> list[Dropped]:
     if question.stack.found or not question.runs(BROKER):
         return []
     if question.docker:
-        return in_log(question.docker.get("broker_start", ()), time.time())
+        return in_log(question.docker.broker_start, time.time())
     return in_log(_lines(rabbitmq_files.log_file()), time.time())
 
 
@@ -37,7 +37,7 @@ def in_log(lines: Iterable[str], now: float) -> list[Dropped]:
         match = LINE.search(line)
         count = sum(map(int, match[3].split("/"))) if match else 0
         if match and count and now - (moment := time_of(line) or 0) < RECENT_DROP:
-            found.append({"queue": match[1], "vhost": match[2], "count": count, "time": moment})
+            found.append(Dropped(match[1], match[2], count, moment))
     return found
 
 

@@ -29,7 +29,7 @@ def collect(question: Question, seen: Evidence) -> dict[str, Access]:
             tried,
             *(supervisor.service_of_entry(entry), entry["supervisor"], seen.log(name), ledgers),
             is_running=seen.runs(name),
-            since=seen.service(name).get("since", 0) if seen.runs(name) else 0,
+            since=seen.service(name).since if seen.runs(name) else 0,
         )
         for name, entry in entries.items()
     }
@@ -39,11 +39,9 @@ def collect(question: Question, seen: Evidence) -> dict[str, Access]:
 
 def _is_failing(name: str, question: Question, seen: Evidence) -> bool:
     """Whether a service is down, or runs and does not do its work."""
-    if seen.fails(name) or seen.service(name)["state"] == "unhealthy":
+    if seen.fails(name) or seen.service(name).state == "unhealthy":
         return True
     if app := question.stack.app_of(name):
         own = seen.for_app(app, question.stack.apps)
-        return any(
-            (own.app["error"], own.app["broker_error"], own.app["backend_error"], own.flower_fault(name))
-        )
+        return any((own.app.error, own.app.broker_error, own.app.backend_error, own.flower_fault(name)))
     return bool({BROKER: seen.broker.fault, BACKEND: seen.redis.fault or seen.redis.cannot_save}.get(name))

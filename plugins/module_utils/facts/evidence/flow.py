@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import time
 from contextlib import suppress
+from dataclasses import replace
 
 from ...checks.limits import SHORT
-from ...checks.sections import NO_FLOW, FlowRecord, WorkerLoad
-from ...checks.server_sections import NO_QUEUE, BrokerAnswer
 from ...outcomes import stranded, workers
 from ...outcomes.record import HOUR
 from ...redis import queues
 from ...redis.client import NotReady, Refused, Session
-from ...stack.broker_figures import QueueFigures
+from ...stack.broker_figures import BrokerAnswer, Queue
 from ...stack.default_logins import GUEST_VHOST
 from ...stack.model import App
+from ..sections.work import FlowRecord, RunningTask, Stray, WorkerLoad
 from . import rabbitmq_figures, redis
 from .question import Chosen, Question
 
@@ -27,15 +27,15 @@ def collect(question: Question, broker: BrokerAnswer, *, everywhere: bool) -> di
     """
     found: dict[str, FlowRecord] = {}
     for app in question.stack.apps:
-        found[app.name] = record = FlowRecord(strays=[], unseen={}, is_starting=app.name in question.starting)
+        found[app.name] = record = FlowRecord(is_starting=app.name in question.starting)
         with suppress(NotReady, Refused), redis.master(question) as session:
             every: list[workers.Worker] = []
             if app.task_outcomes:
                 session.call("SELECT", str(app.db))
                 every = workers.every(session, now := time.time())
-                record["workers"] = loads(every, now)
+                record.workers = loads(every, now)
                 recent = sorted((one for one in every if now - one.time < SHORT), key=lambda one: one.time)
-                record["backlogs"] = {one.name: one.backlog for one in recent if one.backlog}
+                record.backlogs = {one.name: one.backlog for one in recent if one.backlog}
             steps = sum(one.consumer_steps for one in every if one.is_alive(time.time()))
             _count_in_redis(session, question, app, broker, record, steps)
             _find_stranded(session, question, app, every, record)
@@ -64,16 +64,16 @@ def loads(recorded: list[workers.Worker], now: float) -> list[WorkerLoad]:
         ends = (run.start + run.seconds for runs in worker.tasks.values() for run in runs.latest)
         quiet = since + worker.time - max([worker.started, *ends])
         found.append(
-            {
-                "name": worker.name,
-                "queues": list(worker.queues or ()),
-                "processes": worker.processes,
-                "reserved": 0 if is_silent else worker.reserved,
-                "is_silent": is_silent,
-                "running": [{"task": task, "seconds": seconds} for seconds, task in reversed(running)],
-                "age": since + worker.time - worker.started,
-                "quiet": min([quiet, *(seconds for seconds, _ in running)]),
-            }
+            WorkerLoad(
+                name=worker.name,
+                queues=list(worker.queues or ()),
+                processes=worker.processes,
+                reserved=0 if is_silent else worker.reserved,
+                is_silent=is_silent,
+                running=[RunningTask(task, seconds) for seconds, task in reversed(running)],
+                age=since + worker.time - worker.started,
+                quiet=min([quiet, *(seconds for seconds, _ in running)]),
+            )
         )
     return found
 
@@ -92,31 +92,30 @@ def _count_in_redis(
     session.call("SELECT", str(chosen.database))
     clients: int | None = None
     with suppress(Refused):  # the account of a managed Redis may not list clients
-        record["readers"] = clients = queues.count_readers(session, chosen.database, steps)
+        record.readers = clients = queues.count_readers(session, chosen.database, steps)
     if not app.servers_only:
-        names = (one["name"] for one in broker["queues"] if one["vhost"] == app.vhost and one["ready"])
+        listed = broker.queues_of(app.vhost).values()
+        names = (one.name for one in listed if one.ready)
         ages = {name: queues.oldest_age(session, chosen.client.lists(name)) for name in names}
-        record["oldest"] = {name: age for name, age in ages.items() if age is not None}
-        if clients == 0 and record.get("workers") == []:
+        record.oldest = {name: age for name, age in ages.items() if age is not None}
+        if clients == 0 and app.task_outcomes and not record.workers:
             # Without a worker, the idle connections that have no name are Flower's.
             # A silent worker still counts: its task may hold the GIL.
-            listed = (one for one in broker["queues"] if one["vhost"] == app.vhost)
-            _replace(app, broker, [{**one, "consumers": 0} for one in listed], record, is_stray=False)
+            _replace(app, broker, [replace(one, consumers=0) for one in listed], record, is_stray=False)
         return
-    recorded = [worker for worker in (NO_FLOW | record)["workers"] if not worker["is_silent"]]
-    taken = [name for worker in recorded for name in worker["queues"]]
+    recorded = [worker for worker in record.workers if not worker.is_silent]
+    taken = [name for worker in recorded for name in worker.queues]
     # Without a record each client may be a worker of any queue; without the clients too, one is assumed.
-    strangers = int("workers" not in record) if clients is None else max(0, clients - len(recorded))
-    held, broker.setdefault("delayed", {})[app.vhost] = queues.unacknowledged(session, chosen.client.held)
-    own: list[QueueFigures] = [
-        {
-            "vhost": app.vhost,
-            "name": name,
-            "type": "",
-            "ready": sum(int(str(session.call("LLEN", key))) for key in chosen.client.lists(name)),
-            "unacknowledged": held.get(name, 0),
-            "consumers": taken.count(name) + strangers or int(name in held and not recorded),
-        }
+    strangers = int(not app.task_outcomes) if clients is None else max(0, clients - len(recorded))
+    held, broker.delayed[app.vhost] = queues.unacknowledged(session, chosen.client.held)
+    own = [
+        Queue(
+            app.vhost,
+            name,
+            ready=queues.length(session, chosen.client, name),
+            unacknowledged=held.get(name, 0),
+            consumers=taken.count(name) + strangers or int(name in held and not recorded),
+        )
         for name in _own_queues(chosen, record)
     ]
     _replace(app, broker, own, record, is_stray=question.stack.has_amqp)
@@ -131,7 +130,7 @@ def _find_stranded(
         return
     found = stranded.find(session, question.stack, app, (chosen.database, chosen.client), now)
     own = [one for one in found if not app.servers_only or one.queue in _own_queues(chosen, record)]
-    record["stranded"] = stranded.by_queue(own, recorded, now)
+    record.stranded = stranded.by_queue(own, recorded, now)
 
 
 def _count_in_rabbitmq(question: Question, app: App, broker: BrokerAnswer, record: FlowRecord) -> None:
@@ -142,12 +141,12 @@ def _count_in_rabbitmq(question: Question, app: App, broker: BrokerAnswer, recor
         return
     try:
         api = question.management(end, "monitor", rabbitmq_figures.TIMEOUT)
-        found = rabbitmq_figures.by_api(api, [GUEST_VHOST])["queues"]
+        found = rabbitmq_figures.by_api(api, [GUEST_VHOST]).queues or ()
     except rabbitmq_figures.NoAnswer as error:
-        record["unseen"][f"the queues of the virtual host `{GUEST_VHOST}`"] = str(error)
+        record.unseen[f"the queues of the virtual host `{GUEST_VHOST}`"] = str(error)
         return
     own = _own_queues(chosen, record)
-    moved: list[QueueFigures] = [{**queue, "vhost": app.vhost} for queue in found if queue["name"] in own]
+    moved = [replace(queue, vhost=app.vhost) for queue in found if queue.name in own]
     _replace(app, broker, moved, record, is_stray=True)
 
 
@@ -156,23 +155,23 @@ def _own_queues(chosen: Chosen, record: FlowRecord) -> list[str]:
 
     Any other may be another application's, whatever its name and its tasks.
     """
-    taken = (name for worker in (NO_FLOW | record)["workers"] for name in worker["queues"])
+    taken = (name for worker in record.workers for name in worker.queues)
     return list(dict.fromkeys([*chosen.queues, *taken]))
 
 
-def _replace(
-    app: App, broker: BrokerAnswer, own: list[QueueFigures], record: FlowRecord, *, is_stray: bool
-) -> None:
+def _replace(app: App, broker: BrokerAnswer, own: list[Queue], record: FlowRecord, *, is_stray: bool) -> None:
     """Make `own` the application's queues in `broker`. If the former ones are in another place, `is_stray`
     keeps those in which tasks wait.
     """
-    former = [queue for queue in broker["queues"] if queue["vhost"] == app.vhost]
-    broker["queues"] = [*(queue for queue in broker["queues"] if queue["vhost"] != app.vhost), *own]
-    if "consumers" in broker:
-        broker["consumers"] = [one for one in broker["consumers"] if one["vhost"] != app.vhost]
-    if is_stray:
-        record["strays"] += [
-            {"place": f"the virtual host `{app.vhost}`", "queue": queue["name"], "waiting": queue["ready"]}
-            for queue in (NO_QUEUE | one for one in former if one["name"] != app.dead_letters)
-            if queue["ready"] and not queue["consumers"] and queue["for_tasks"]
-        ]
+    former = broker.queues_of(app.vhost).values()
+    broker.queues = [*(queue for queue in broker.queues or () if queue.vhost != app.vhost), *own]
+    broker.consumers = broker.consumers and [one for one in broker.consumers if one.vhost != app.vhost]
+    record.strays = [
+        Stray(f"the virtual host `{app.vhost}`", queue.name, queue.ready)
+        for queue in former
+        if is_stray
+        and queue.name != app.dead_letters
+        and queue.ready
+        and not queue.consumers
+        and queue.for_tasks
+    ]

@@ -12,9 +12,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from ...checks.limits import RECENT_KILL, is_short_of_memory
-from ...checks.sections import NO_SERVICE, HostMemory, Kill, ServiceState
 from ...host import files, machine, processes, programs
 from ...services import oom, supervisor, supervisord, systemd
+from ..sections.host import HostMemory, Kill
+from ..sections.services import ServiceState
 
 # systemd's messages that the kernel has killed a process of a unit, and that a unit's process has ended.
 OOM_KILL, PROCESS_EXIT = "fe6faa94e7774663a0da52717891d8ef", "98e322203f7a4ed290d09fe03c09fe15"
@@ -27,27 +28,27 @@ MUCH_WAITING = 0.3
 
 
 def collect(states: Mapping[str, ServiceState], root: Path = Path("/")) -> HostMemory:
-    """Collect the memory of this host, whose services have these `states`; {} where /proc does not tell.
+    """Collect the memory of this host, whose services have these `states`; empty where /proc does not tell.
 
     Processes are only read while memory is short, and logs only if the kernel has ever killed one.
     """
     figures = machine.figures(root / "proc/meminfo")
     if "MemAvailable" not in figures:
-        return {}
+        return HostMemory()
     sizes = machine.memory(root)
     is_limited = sizes["total"] < figures["MemTotal"]
     available = sizes["available"] + (0 if is_limited else figures.get("SwapFree", 0) + _zfs_cache(root))
     kills, is_own = _kill_count(root)
     is_short = is_short_of_memory(available, sizes["total"])
-    return {
-        "total": sizes["total"],
-        "available": available,
-        "users": _users(states, root, 0 if is_limited else figures.get("Shmem", 0)) if is_short else {},
-        "kills": kills,
-        "are_kills_own": is_own,
-        "was_short": is_short or _waiting(root) >= MUCH_WAITING,
-        "killed": [*_killed(states)] if kills else [],
-    }
+    return HostMemory(
+        total=sizes["total"],
+        available=available,
+        users=_users(states, root, 0 if is_limited else figures.get("Shmem", 0)) if is_short else {},
+        kills=kills,
+        are_kills_own=is_own,
+        was_short=is_short or _waiting(root) >= MUCH_WAITING,
+        killed=[*_killed(states)] if kills else [],
+    )
 
 
 def _zfs_cache(root: Path) -> int:
@@ -75,9 +76,7 @@ def _users(states: Mapping[str, ServiceState], root: Path, in_files: int) -> dic
     """{service, or name of other processes: bytes that only swap could free} of the largest users."""
     known = processes.table(root / "proc")
     services = {
-        member: name
-        for name, state in states.items()
-        for member in processes.family((NO_SERVICE | state)["pid"], known)
+        member: name for name, state in states.items() for member in processes.family(state.pid, known)
     }
     sizes = Counter({IN_FILES: in_files})
     for pid, process in known.items():
@@ -98,8 +97,8 @@ def _killed(states: Mapping[str, ServiceState]) -> Iterator[Kill]:
         return
     for name, (_, how) in supervisord.crashes().items():
         if name in states and how in ("terminated by SIGKILL", "exit status 137"):
-            moment = (NO_SERVICE | states[name])["since"] or time.time()
-            yield {"service": name, "time": moment, "is_sure": False}
+            moment = states[name].since or time.time()
+            yield Kill(name, moment, is_sure=False)
 
 
 def _journal() -> str:
@@ -120,4 +119,4 @@ def in_journal(text: str, units: Mapping[str, str], *, tells: bool) -> Iterator[
         is_sure = entry["MESSAGE_ID"] == OOM_KILL
         is_possible = not tells and (entry.get("EXIT_CODE"), entry.get("EXIT_STATUS")) in KILLED
         if (service := units.get(entry.get("UNIT"))) and (is_sure or is_possible):
-            yield {"service": service, "time": int(entry["__REALTIME_TIMESTAMP"]) / 1e6, "is_sure": is_sure}
+            yield Kill(service, int(entry["__REALTIME_TIMESTAMP"]) / 1e6, is_sure=is_sure)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from contextlib import suppress
 from pathlib import Path
 
-from ...checks.sections import Process
 from ...host import ports, processes
 from ...host.accounts import name_of_id
 from ...host.layout import is_darwin
 from ...services import supervisor
+from ..sections.services import Process
 from .question import Question
 
 PROGRAMS = ("beam", "epmd", "redis-server", "valkey-server", "celery", "flower", "rabbitmq-server")
@@ -27,17 +27,17 @@ def collect(question: Question, proc: Path = processes.PROC) -> list[Process]:
             continue
         directory, files = _directory_and_limit(proc / str(process.pid))
         stack_processes.append(
-            {
-                "pid": process.pid,
-                "user": name_of_id("user", process.uid),
-                "name": process.name,
-                "command": " ".join(process.arguments[:WORDS]),
-                "service": in_jobs.get(process.pid, process.service),
-                "unit": "" if is_darwin() else ports.unit_of(proc.parent, process.pid),
-                "state": process.state,
-                "directory": directory,
-                "files": files,
-            }
+            Process(
+                pid=process.pid,
+                user=name_of_id("user", process.uid),
+                name=process.name,
+                command=" ".join(process.arguments[:WORDS]),
+                service=in_jobs.get(process.pid, process.service),
+                unit="" if is_darwin() else ports.unit_of(proc.parent, process.pid),
+                state=process.state,
+                directory=directory,
+                files=files,
+            )
         )
     return stack_processes
 

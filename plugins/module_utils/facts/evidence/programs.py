@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ...checks.sections import HostDocument
+from ...checks.evidence import HostDocument
+from ..sections.services import Pulse
+from ..sections.status import Status
 from . import attempts, logs, status
 from .collect import collect
 from .question import Question
@@ -20,8 +22,8 @@ def take(question: Question) -> HostDocument:
     return collect(
         own,
         {
-            "servers": lambda _: {"servers": {"attempts": pages}},
-            "pulse": lambda _: {"pulse": {"services": status.services(own.services)}},
-            "logs": lambda _: {"logs": logs.collect(own)},
+            "servers": lambda _: Status(attempts=pages),
+            "pulse": lambda _: Pulse(status.services(own.services)),
+            "logs": logs.collect,
         },
     )

@@ -3,38 +3,31 @@
 from __future__ import annotations
 
 import ssl
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from enum import Enum, auto
 from functools import cached_property
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any
 
-from ...checks.sections import Process, ServiceState
-from ...from_json import build
+from ...from_json import build, read
 from ...network import tls
 from ...rabbitmq.management_api import Management
 from ...records import ledger
 from ...stack.model import BROKER, App, Broker, Endpoint, Host, Stack
 from ...stack.model_settings import Client
+from ..sections.services import Process, ServiceState
 
 
-class Depth(Enum):
-    """How much to ask a server: its figures for `status` and the watcher, or all that `doctor` needs."""
+@dataclass(frozen=True)
+class DockerFacts:
+    """What Docker reports about a stack in containers. Only `doctor` gets more than the first two fields."""
 
-    QUICK = auto()
-    FULL = auto()
-
-
-class DockerFacts(TypedDict, total=False):
-    """What Docker reports about a stack in containers. Only `doctor` gets more than the first two keys."""
-
-    services: dict[str, ServiceState]
-    broker_start: list[str]
+    services: Mapping[str, ServiceState] = field(default_factory=dict)
+    broker_start: Sequence[str] = ()
     """What the brokers have logged about an unclean shutdown, if they have started recently."""
-    logs: dict[str, list[str]]
-    processes: list[Process]
-    ledgers: str
+    logs: Mapping[str, list[str]] = field(default_factory=dict)
+    processes: Sequence[Process] = ()
+    ledgers: str = ""
     """The directory of the ledgers."""
 
 
@@ -78,7 +71,8 @@ class Question:
         """Build the question from its parsed JSON, as a command sends it."""
         chosen = build(tuple[Chosen, ...], data.get("chosen", []), "chosen")
         stack, ledgers = Stack.from_data(data["stack"]), Path(data.get("ledgers", cls.ledgers))
-        return cls(**{**data, "stack": stack, "ledgers": ledgers, "chosen": chosen})
+        docker = read(DockerFacts, data["docker"]) if data.get("docker") else None
+        return cls(**{**data, "stack": stack, "ledgers": ledgers, "chosen": chosen, "docker": docker})
 
     def chosen_by(self, app: App) -> Chosen:
         """Where an application's workers take their tasks from."""

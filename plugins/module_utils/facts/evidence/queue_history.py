@@ -15,14 +15,14 @@ from dataclasses import dataclass
 from itertools import takewhile
 from pathlib import Path
 
+from ... import from_json
 from ...checks.limits import LONGEST_GAP, NEW_DEAD_LETTER
-from ...checks.sections import QueueChanges
-from ...checks.servers import Queue
 from ...host import files
 from ...host.layout import HERE
 from ...rabbitmq.management_api import ApiError, Management
 from ...redis.client import NotReady, Refused, Session
-from ...stack.broker_figures import QueueFigures
+from ...stack.broker_figures import Queue
+from ..sections.work import QueueChanges
 from . import redis
 from .question import Question
 
@@ -79,7 +79,7 @@ class QueueHistory:
         self._time = 0.0
 
     def collect(
-        self, question: Question, queues: Sequence[QueueFigures], api: Management | None, now: float
+        self, question: Question, queues: Sequence[Queue], api: Management | None, now: float
     ) -> QueueChanges:
         """Sample the longest `queues`, and return how long their tasks have waited and how many dead letters
         are new. `api` is RabbitMQ's management API, or None.
@@ -89,10 +89,10 @@ class QueueHistory:
             queue
             for queue in queues
             # A search may hold all of them for a moment.
-            if queue["ready"] or (queue["unacknowledged"] and self._flows.get(_place(queue)))
-            if Queue.of(queue).has_tasks and _place(queue) not in dead
+            if queue.ready or (queue.unacknowledged and self._flows.get(_place(queue)))
+            if queue.has_tasks and _place(queue) not in dead
         ]
-        followed = sorted(waiting, key=lambda queue: -queue["ready"])[:FOLLOWED]
+        followed = sorted(waiting, key=lambda queue: -queue.ready)[:FOLLOWED]
         flows = {}
         with suppress(ApiError, NotReady, Refused):
             if followed and api:
@@ -100,9 +100,7 @@ class QueueHistory:
             elif followed and not question.stack.endpoints.amqp:
                 flows = self._in_redis(question, followed, now)
         counts = {
-            queue["vhost"]: queue["ready"] + queue["unacknowledged"]
-            for queue in queues
-            if _place(queue) in dead
+            queue.vhost: queue.ready + queue.unacknowledged for queue in queues if _place(queue) in dead
         }
         return self.update(flows, counts, now)
 
@@ -136,15 +134,17 @@ class QueueHistory:
             self._dead_letters[vhost] = [*recent, (now, count)]
             if more := count - min(number for _, number in self._dead_letters[vhost]):
                 new[vhost] = more
-        found: QueueChanges = {"waits": waits, "new_dead_letters": new, "idle": idle}
+        found = QueueChanges(waits, new, idle)
         with suppress(OSError):  # a full disk has a check of its own
-            if any(found.values()):
-                files.write(self._file, json.dumps({"time": now, **found}).encode(), 0o600, flushes=False)
+            if waits or new or idle:
+                files.write(
+                    self._file, json.dumps({"time": now, **vars(found)}).encode(), 0o600, flushes=False
+                )
             else:
                 self._file.unlink(missing_ok=True)
         return found
 
-    def _in_redis(self, question: Question, queues: Sequence[QueueFigures], now: float) -> dict[Place, Flow]:
+    def _in_redis(self, question: Question, queues: Sequence[Queue], now: float) -> dict[Place, Flow]:
         """Sample the queues in Redis. Redis has no counters, so the arrivals are the messages in front of the
         one that was newest at the last sample.
         """
@@ -177,33 +177,32 @@ def _read_list(session: Session, key: str, newest: str) -> tuple[int, int, str]:
     return int(str(length)), int(str(arrived)), str(first or "")
 
 
-def _in_rabbitmq(api: Management, queues: Sequence[QueueFigures], now: float) -> dict[Place, Flow]:
+def _in_rabbitmq(api: Management, queues: Sequence[Queue], now: float) -> dict[Place, Flow]:
     """Sample the queues through RabbitMQ's management API, except those for which it has no statistics."""
     flows = {}
     try:
         for queue in queues:
             answer = api.statistics(*_place(queue), "message_stats,messages_ready")
             if counters := answer.get("message_stats"):
-                ready = answer.get("messages_ready", queue["ready"])
+                ready = answer.get("messages_ready", queue.ready)
                 taken = sum(counters.get(name, 0) for name in ("ack", "deliver_no_ack", "get_no_ack"))
-                is_held = bool(queue["unacknowledged"] and queue["consumers"])
+                is_held = bool(queue.unacknowledged and queue.consumers)
                 flows[_place(queue)] = Flow(now, ready, counters.get("publish", 0), taken, is_held)
     finally:
         api.close()
     return flows
 
 
-def _place(queue: QueueFigures) -> Place:
-    return queue["vhost"], queue["name"]
+def _place(queue: Queue) -> Place:
+    return queue.vhost, queue.name
 
 
 def read(now: float, file: Path = FILE) -> QueueChanges:
-    """The queues' waiting times and new dead letters that the watcher last saved; {} if its file is missing
-    or too old.
+    """The queues' waiting times and new dead letters that the watcher last saved; empty if its file is
+    missing or too old.
     """
-    try:
+    with suppress(OSError, ValueError, KeyError, TypeError):
         document = json.loads(file.read_bytes())
-        changes: QueueChanges = document
-        return {} if was_interrupted(document.pop("time"), now) else changes
-    except (OSError, ValueError, KeyError, TypeError, AttributeError):
-        return {}
+        if not was_interrupted(document["time"], now):
+            return from_json.read(QueueChanges, document)
+    return QueueChanges()

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import ssl
 from contextlib import suppress
+from dataclasses import replace
 from typing import NamedTuple
 
-from ...checks.server_sections import NO_BROKER, BrokerAnswer, Login, VhostObjects
-from ...checks.servers import alarms_of
 from ...rabbitmq import amqp
 from ...rabbitmq.management_api import ApiError, Management, ManagementError
-from ...stack.broker_figures import QueueFigures
+from ...stack.broker_figures import BrokerAnswer
 from ...stack.model import BROKER, WATCHER, Endpoint
+from ..sections.rabbitmq import BrokerDetails, Login, NodeFiles, VhostObjects
 from . import rabbitmq_figures as figures
 from . import rabbitmq_files, redis
-from .question import Depth, Question
+from .question import Question
 
 # Seconds for a request at the full depth.
 TIMEOUT = 3.0
@@ -29,20 +29,14 @@ class Reply(NamedTuple):
     management: Endpoint | None = None
 
 
-def collect(question: Question, depth: Depth) -> Reply:
-    """Query the broker and return a Reply: for `Depth.QUICK` the applications' figures, read as the user
-    `monitor`, and for `Depth.FULL` all that `doctor` needs, read as `admin`.
-
-    At the full depth queues and nodes also keep all that the API tells of them.
-    """
-    if depth is Depth.FULL:
-        return Reply(_full_answer(question))
+def collect(question: Question) -> Reply:
+    """Query the broker for the applications' figures, as the user `monitor`."""
     try:
         (answer, management), is_closed = _quick_reply(question), False
     except figures.NoAnswer as error:
         answer, management, is_closed = error.answer, None, isinstance(error, figures.PortClosed)
-    if answer and is_drained(question, answer, is_closed=is_closed):
-        answer["drained"] = True
+    if answer:
+        answer.drained = is_drained(question, answer, is_closed=is_closed)
     return Reply(answer, management)
 
 
@@ -71,21 +65,21 @@ def _quick_reply(question: Question) -> Reply:
     return Reply(None)
 
 
-def _without_own_rabbitmq(question: Question) -> BrokerAnswer:
+def _without_own_rabbitmq(question: Question) -> BrokerAnswer | None:
     """Query a broker that is not the stack's own RabbitMQ: the queues in Redis, or a managed RabbitMQ."""
     if not question.stack.endpoints.amqp:
         return redis.broker_answer(question)
     try:
         return figures.managed_broker(question, question.stack.endpoints.amqp)
     except (figures.NoAnswer, ValueError, KeyError) as error:
-        return {"fault": str(error)}
+        return BrokerAnswer(fault=str(error))
 
 
 def is_drained(question: Question, quick: BrokerAnswer, *, is_closed: bool) -> bool:
     """Whether this host's RabbitMQ node is drained for maintenance, according to the broker's figures in
     `quick`, or to another node if this one's port `is_closed`.
     """
-    own, answer = question.own_broker, NO_BROKER | quick
+    own = question.own_broker
     if question.docker or not question.runs(BROKER) or own is None:
         return False
     # A drain closes the API's port too.
@@ -96,40 +90,37 @@ def is_drained(question: Question, quick: BrokerAnswer, *, is_closed: bool) -> b
                 nodes = api.request("GET", "/api/nodes?columns=name,running,being_drained")
                 (node,) = [node for node in nodes if node["name"] == own.node] or [{}]
                 return node["running"] is True and node["being_drained"] is True
-    return any(node["being_drained"] for node in answer["nodes"] if node["name"] == own.node)
+    return any(node.being_drained for node in quick.nodes if node.name == own.node)
 
 
-def _full_answer(question: Question) -> BrokerAnswer | None:
+def details(question: Question) -> BrokerDetails | None:
     """Collect what `doctor` needs of RabbitMQ: a test of each application's login, the vhosts' objects, and
     for a node on this host its files and the API's lists. None on a host that does not query RabbitMQ.
     """
     ends = question.own_broker or question.stack.endpoints
     if not question.reaches(BROKER) or ends.amqp is None:
         return None
-    is_ours, address, context = (
-        question.runs(BROKER),
-        (ends.amqp.host, ends.amqp.port),
-        question.context(ends.amqp),
-    )
-    answer: BrokerAnswer = {
+    is_ours, address = question.runs(BROKER), (ends.amqp.host, ends.amqp.port)
+    context = question.context(ends.amqp)
+    answer = BrokerDetails(
         # In a container the node's files come from the image and from mounts, not from this host.
-        "node": {} if question.docker or not is_ours else rabbitmq_files.collect(),
-        "login": {
+        node=NodeFiles() if question.docker or not is_ours else rabbitmq_files.collect(),
+        login={
             own.app.name: login(*address, *own.login("app"), vhost=own.app.vhost, context=context)
             for own in question.per_app()
         },
-        "objects": objects(question),
-    }
+        objects=objects(question),
+    )
     if not is_ours or ends.management is None:
         return answer
     try:
-        return answer | _lists(question.management(ends.management, "admin", TIMEOUT), question)
+        return _with_lists(answer, question.management(ends.management, "admin", TIMEOUT), question)
     except ApiError as error:
-        return {**answer, "fault": str(error), "status": getattr(error, "status", 0)}
+        return replace(answer, fault=str(error), status=getattr(error, "status", 0))
 
 
-def _lists(api: Management, question: Question) -> BrokerAnswer:
-    """Read the nodes, users, vhosts, permissions, queues and connections from RabbitMQ. Raises ApiError."""
+def _with_lists(answer: BrokerDetails, api: Management, question: Question) -> BrokerDetails:
+    """Add the nodes, users, vhosts, permissions, queues and connections from RabbitMQ. Raises ApiError."""
     nodes, users, vhosts, permissions, connections = (
         api.request("GET", f"/api/{path}")
         for path in ("nodes", "users", "vhosts", "permissions", "connections")
@@ -143,25 +134,22 @@ def _lists(api: Management, question: Question) -> BrokerAnswer:
             raise
     counts = figures.consumer_counts(consumers or ())
     purposes = figures.Purposes(api, queues, [app.exchange for app in question.stack.apps])
-    with_figures: list[QueueFigures] = []
-    for queue in queues:
-        own = figures.queue_figures(queue, counts)
-        own["for_tasks"] = not queue.get("messages") or own["consumers"] > 0 or purposes.is_for_tasks(queue)
-        own["expires"] = figures.expires(queue)
-        # The module `evidence` has returned it under this name from the start.
-        queue["dead_letters"] = not own["for_tasks"]
-        with_figures.append(queue | own)
+    shown = [figures.queue_figures(queue, counts) for queue in queues]
+    for own, queue in zip(shown, queues, strict=True):
+        own.for_tasks = not queue.get("messages") or own.consumers > 0 or purposes.is_for_tasks(queue)
+        own.expires = figures.expires(queue)
     for user in users:
         user.pop("password_hash", None)
-    answer: BrokerAnswer = {
-        "alarms": alarms_of(nodes),
-        "nodes": [node | figures.node_figures(node) for node in nodes],
-        "users": users,
-        "vhosts": vhosts,
-        "permissions": permissions,
-        "connections": connections,
-    }
-    return answer if consumers is None else {**answer, "queues": with_figures}
+    return replace(
+        answer,
+        alarms=figures.alarms_of(nodes),
+        nodes=[*map(figures.node_figures, nodes)],
+        queues=None if consumers is None else shown,
+        users=users,
+        vhosts=vhosts,
+        permissions=permissions,
+        connections=connections,
+    )
 
 
 def objects(question: Question) -> dict[str, VhostObjects]:
@@ -177,12 +165,12 @@ def objects(question: Question) -> dict[str, VhostObjects]:
     api = question.management(end, "monitor", TIMEOUT)
     with suppress(ApiError):
         for app in question.stack.apps:
-            found[app.name] = {
+            found[app.name] = VhostObjects(
                 # Statistics are seconds old; without them the list names the policy that applies now.
-                "queues": api.request("GET", f"/api/queues/{app.path}?disable_stats=true"),
-                "policies": api.request("GET", f"/api/policies/{app.path}"),
-                "bindings": api.request("GET", f"/api/bindings/{app.path}"),
-            }
+                queues=api.request("GET", f"/api/queues/{app.path}?disable_stats=true"),
+                policies=api.request("GET", f"/api/policies/{app.path}"),
+                bindings=api.request("GET", f"/api/bindings/{app.path}"),
+            )
     return found
 
 
@@ -198,11 +186,10 @@ def login(
     """Try to log in by AMQP. A failure is returned, not raised: `code` is 0 for success, -1 for a network
     error, and else AMQP's code.
     """
-    result: Login = {"username": username, "vhost": vhost, "code": 0, "text": ""}
     try:
         amqp.Connection(host, port, username, password, vhost, timeout, context).close()
     except amqp.AmqpError as error:
-        return {**result, "code": error.code, "text": str(error)}
+        return Login(username, vhost, error.code, str(error))
     except OSError as error:
-        return {**result, "code": -1, "text": str(error) or type(error).__name__}
-    return result
+        return Login(username, vhost, -1, str(error) or type(error).__name__)
+    return Login(username, vhost)

@@ -6,18 +6,18 @@ import functools
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from typing import Any, Final
+from dataclasses import replace
+from typing import Any
 from urllib.parse import quote
 
-from ...checks.limits import INTERNAL_QUEUES
-from ...checks.server_sections import ApiList, BrokerAnswer
-from ...checks.servers import alarms_of
+from ... import from_json
 from ...rabbitmq import management_api
 from ...rabbitmq.amqp import AmqpError, Connection
 from ...rabbitmq.management_api import Management
 from ...redis.queues import TICKS
-from ...stack.broker_figures import NodeFigures, QueueFigures
+from ...stack.broker_figures import INTERNAL_QUEUES, BrokerAnswer, Consumer, Node, Queue
 from ...stack.model import App, Endpoint
+from ..sections.rabbitmq import ApiList
 from .question import Question
 
 TIMEOUT = 2.0
@@ -27,8 +27,9 @@ DELAYED = "celery_delayed_"
 PRODUCTS = ("rabbitmq", "erlang", "lavinmq")
 # The states of a queue whose process does not answer.
 DOWN = ("down", "stopped", "crashed")
-# Of a quorum queue: the nodes that it is on.
-MEMBERS: Final = ("leader", "members", "online")
+# The keys of a queue in the API that are fields of Queue.
+SAME_NAMES = ("vhost", "name", "type", "leader", "members", "online")
+ALARMS = {"mem_alarm": "memory", "disk_free_alarm": "disk"}
 
 
 class NoAnswer(Exception):
@@ -36,7 +37,7 @@ class NoAnswer(Exception):
 
     def __init__(self, message: str, status: int = 0) -> None:
         super().__init__(message)
-        self.answer: BrokerAnswer = {"fault": message, "status": status} if status else {"fault": message}
+        self.answer = BrokerAnswer(fault=message, status=status)
 
 
 class PortClosed(NoAnswer):
@@ -53,7 +54,7 @@ def by_api(
     API. Raises NoAnswer.
 
     Queues, consumers and numbers of delayed messages ({vhost: count}) are those of ``vhosts``. A queue that
-    none of the `apps` declares has "for_tasks", if messages wait in it without a consumer. `connect` opens
+    none of the `apps` declares has `for_tasks`, if messages wait in it without a consumer. `connect` opens
     an AMQP connection to a vhost.
     """
     place = api.url.partition("//")[2]
@@ -90,25 +91,19 @@ def by_api(
         _weigh_dead_letters(api, shown, apps)
     finally:
         api.close()
-    answer: BrokerAnswer = {
-        "versions": {name: overview[key] for name in PRODUCTS if (key := f"{name}_version") in overview},
-        "alarms": sorted(set(map(_alarm_name, alarms))),
-        "nodes": [node_figures(node, alarms) for node in nodes],
-        "queues": shown,
-        "delayed": {vhost: _delayed_count(queues, vhost, connect) for vhost in vhosts},
-        "consumers": [
-            {
-                "vhost": each["queue"]["vhost"],
-                "queue": each["queue"]["name"],
-                "peer": (each.get("channel_details") or {}).get("peer_port", 0),
-                "prefetch": each.get("prefetch_count", 0),
-            }
-            for each in consumers
-        ],
-    }
-    if not lists_consumers:
-        del answer["consumers"]
-    return answer
+    return BrokerAnswer(
+        versions={name: overview[key] for name in PRODUCTS if (key := f"{name}_version") in overview},
+        alarms=sorted(set(map(_alarm_name, alarms))),
+        nodes=[node_figures(node, alarms) for node in nodes],
+        queues=shown,
+        delayed={vhost: _delayed_count(queues, vhost, connect) for vhost in vhosts},
+        consumers=[*map(_consumer, consumers)] if lists_consumers else None,
+    )
+
+
+def _consumer(entry: Mapping[str, Any]) -> Consumer:
+    peer = (entry.get("channel_details") or {}).get("peer_port", 0)
+    return Consumer(entry["queue"]["vhost"], entry["queue"]["name"], peer, entry.get("prefetch_count", 0))
 
 
 def all_queues(get: Callable[[str], list[Any]], path: str, nodes: ApiList) -> list[Any]:
@@ -130,7 +125,7 @@ def _alarm_name(alarm: Mapping[str, str]) -> str:
 
 def _classify(
     api: management_api.Management,
-    shown: list[QueueFigures],
+    shown: list[Queue],
     queues: list[Any],
     apps: Sequence[App],
 ) -> None:
@@ -141,23 +136,21 @@ def _classify(
     whole = {(queue["vhost"], queue["name"]): queue for queue in queues}
     purposes = Purposes(api, queues, [app.exchange for app in apps])
     for queue in shown:
-        place = queue["vhost"], queue["name"]
-        is_ours = place in known or queue["name"].startswith(INTERNAL_QUEUES)
-        if queue["ready"] and not queue["consumers"] and not is_ours:
-            queue["expires"] = expires(whole[place])
+        place = queue.vhost, queue.name
+        is_ours = place in known or queue.name.startswith(INTERNAL_QUEUES)
+        if queue.ready and not queue.consumers and not is_ours:
+            queue.expires = expires(whole[place])
             with suppress(management_api.ApiError):  # the account of a managed broker may not read policies
-                queue["for_tasks"] = purposes.is_for_tasks(whole[place])
+                queue.for_tasks = purposes.is_for_tasks(whole[place])
 
 
-def _weigh_dead_letters(
-    api: management_api.Management, shown: list[QueueFigures], apps: Sequence[App]
-) -> None:
+def _weigh_dead_letters(api: management_api.Management, shown: list[Queue], apps: Sequence[App]) -> None:
     """Set `bytes` on each dead-letter queue in `shown` that has a limit, since that also limits its size."""
     limited = {(app.vhost, app.dead_letters) for app in apps if app.dead_letter_limit}
-    for queue in (one for one in shown if one["ready"] and (one["vhost"], one["name"]) in limited):
+    for queue in (one for one in shown if one.ready and (one.vhost, one.name) in limited):
         with suppress(management_api.ApiError):
-            answer = api.statistics(queue["vhost"], queue["name"], "message_bytes")
-            queue["bytes"] = answer.get("message_bytes", 0)
+            answer = api.statistics(queue.vhost, queue.name, "message_bytes")
+            queue.bytes = answer.get("message_bytes", 0)
 
 
 def _entries(answer: Any) -> list[Any]:
@@ -190,22 +183,16 @@ def consumer_counts(consumers: ApiList) -> Counter[tuple[str, str]]:
     return Counter((consumer["queue"]["vhost"], consumer["queue"]["name"]) for consumer in consumers)
 
 
-def queue_figures(queue: Mapping[str, Any], consumers: Counter[tuple[str, str]]) -> QueueFigures:
+def queue_figures(queue: Mapping[str, Any], consumers: Counter[tuple[str, str]]) -> Queue:
     """The figures of a queue in the answer of /api/queues."""
-    figures: QueueFigures = {
-        "vhost": queue["vhost"],
-        "name": queue["name"],
-        "type": queue.get("type", ""),
-        "ready": queue.get("messages_ready", 0),
-        "unacknowledged": queue.get("messages_unacknowledged", 0),
+    is_down = queue.get("state") in DOWN and "messages_ready" not in queue
+    counts = {
+        "ready": queue.get("messages_ready"),
+        "unacknowledged": queue.get("messages_unacknowledged"),
         "consumers": consumers[queue["vhost"], queue["name"]],
+        "down_on": (queue.get("node") or "its node") if is_down else "",
     }
-    if queue.get("state") in DOWN and "messages_ready" not in queue:
-        figures["down_on"] = queue.get("node") or "its node"
-    for key in MEMBERS:
-        if key in queue:
-            figures[key] = queue[key]
-    return figures
+    return from_json.read(Queue, {key: queue.get(key) for key in SAME_NAMES} | counts)
 
 
 def expires(queue: Mapping[str, Any]) -> bool:
@@ -214,22 +201,16 @@ def expires(queue: Mapping[str, Any]) -> bool:
     return queue.get("type") == "stream" or not settings.isdisjoint(("x-message-ttl", "message-ttl"))
 
 
-def node_figures(node: Mapping[str, Any], alarms: ApiList = ()) -> NodeFigures:
+def node_figures(node: Mapping[str, Any], alarms: ApiList = ()) -> Node:
     """The figures of a node in the answer of /api/nodes; the health check's `alarms` are seconds newer."""
     raised = [_alarm_name(alarm) for alarm in alarms if alarm.get("node") == node["name"]]
-    return {
-        "name": node["name"],
-        "running": bool(node.get("running")),
-        "being_drained": bool(node.get("being_drained")),
-        "mem_used": node.get("mem_used", 0),
-        "mem_limit": node.get("mem_limit", 0),
-        "disk_free": node.get("disk_free", 0),
-        "disk_free_limit": node.get("disk_free_limit", 0),
-        "fd_used": node.get("fd_used", 0),
-        "fd_total": node.get("fd_total", 0),
-        "uptime": node.get("uptime", 0),
-        "alarms": raised or alarms_of([node]),
-    }
+    own = {"running": bool(node.get("running")), "alarms": raised or alarms_of([node])}
+    return from_json.read(Node, {**node, **own})
+
+
+def alarms_of(nodes: ApiList) -> list[str]:
+    """The alarms that the nodes in the answer of /api/nodes have raised."""
+    return [name for flag, name in ALARMS.items() if any(node.get(flag) for node in nodes)]
 
 
 def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
@@ -246,7 +227,7 @@ def broker_at(end: Endpoint, question: Question) -> BrokerAnswer:
             _add_new_consumers(answer, amqp, question)
     except (AmqpError, OSError) as error:
         # The monitor of a managed broker may have no right to AMQP.
-        if "consumers" not in answer:
+        if answer.consumers is None:
             raise NoAnswer(
                 f"RabbitMQ has no statistics, and its consumers cannot be counted over AMQP: {error}"
             ) from error
@@ -275,28 +256,25 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
     """
     for app in question.stack.apps:
         vhost, workers = app.vhost, Counter(name for worker in app.workers for name in worker.queues)
-        own = (queue for queue in answer["queues"] if queue["vhost"] == vhost)
-        is_listed = "consumers" in answer
-        short = [queue for queue in own if not is_listed or 0 < workers[queue["name"]] != queue["consumers"]]
+        own, is_listed = answer.queues_of(vhost).values(), answer.consumers is not None
+        short = [queue for queue in own if not is_listed or 0 < workers[queue.name] != queue.consumers]
         if not short:
             continue
         with _for_counting(question, end, vhost) as connection:
             for queue in short:
-                _, counted = connection.count(queue["name"]) or (0, 0)
-                listed = queue["consumers"] if is_listed else counted
-                queue["consumers"] = min(listed, max(counted, workers[queue["name"]]))
-                for _ in range(min(counted, workers[queue["name"]]) - queue["consumers"]):
-                    answer["consumers"].append(
-                        {"vhost": vhost, "queue": queue["name"], "peer": 0, "prefetch": 0}
-                    )
-                    queue["consumers"] += 1
+                _, counted = connection.count(queue.name) or (0, 0)
+                listed = queue.consumers if is_listed else counted
+                queue.consumers = min(listed, max(counted, workers[queue.name]))
+                if (new := min(counted, workers[queue.name]) - queue.consumers) > 0:
+                    answer.consumers = [*(answer.consumers or ()), *[Consumer(vhost, queue.name)] * new]
+                    queue.consumers += new
 
 
 def managed_broker(question: Question, end: Endpoint) -> BrokerAnswer:
     """Read the figures of a managed RabbitMQ from its management API, or else by AMQP at `end`, as far as the
     accounts may read them. Raises NoAnswer.
 
-    What they may not is left out, and "left_out" says why. Nothing tells which worker has which connection:
+    What they may not is left out, and `left_out` says why. Nothing tells which worker has which connection:
     there may be a proxy between them.
     """
     management = question.stack.endpoints.management
@@ -306,27 +284,24 @@ def managed_broker(question: Question, end: Endpoint) -> BrokerAnswer:
     if management:
         try:
             answer = broker_at(management, question)
-            answer.pop("consumers", None)
             # LavinMQ tells its memory and disk to administrators only.
-            return {
-                **answer,
-                "nodes": [node for node in answer["nodes"] if node["mem_limit"] or not node["running"]],
-            }
+            nodes = [node for node in answer.nodes if node.mem_limit or not node.running]
+            return replace(answer, nodes=nodes, consumers=None)
         except NoAnswer as error:
             reason = str(error)
     try:
         found = queues_by_amqp(question, end)
     except (AmqpError, OSError) as error:
         raise NoAnswer(f"RabbitMQ at {end.host}:{end.port} gives no answer: {error}") from error
-    return {"versions": {}, "alarms": [], "nodes": [], "queues": found, "delayed": {}, "left_out": reason}
+    return BrokerAnswer(queues=found, left_out=reason)
 
 
-def queues_by_amqp(question: Question, end: Endpoint) -> list[QueueFigures]:
+def queues_by_amqp(question: Question, end: Endpoint) -> list[Queue]:
     """Count the ready messages and the consumers of the applications' queues by AMQP, without the API.
 
     Every account of an application may ask this way. Raises AmqpError and OSError.
     """
-    found: list[QueueFigures] = []
+    found: list[Queue] = []
     for of_app in question.per_app():
         app, place = of_app.app, (end.host, end.port)
         login = (*of_app.login("app"), app.vhost)
@@ -339,16 +314,7 @@ def queues_by_amqp(question: Question, end: Endpoint) -> list[QueueFigures]:
                     raise AmqpError(error.code, f"the queue `{name}` cannot be counted: {error}") from error
                 if counted:
                     kind = "" if question.stack.found or name in app.of_another_type else app.queue_type
-                    found.append(
-                        {
-                            "vhost": app.vhost,
-                            "name": name,
-                            "type": kind,
-                            "ready": counted[0],
-                            "unacknowledged": 0,
-                            "consumers": counted[1],
-                        }
-                    )
+                    found.append(Queue(app.vhost, name, kind, ready=counted[0], consumers=counted[1]))
     return found
 
 

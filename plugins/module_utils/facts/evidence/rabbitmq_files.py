@@ -7,12 +7,13 @@ import re
 import shlex
 import socket
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
-from ...checks.server_sections import Cookie, NodeFiles, Resolution
-from ...host import synchronous
+from ...host import files, synchronous
 from ...host.accounts import name_of_id
 from ...host.layout import HERE
+from ..sections.rabbitmq import Cookie, NodeFiles, Resolution
 from .erlang_handshake import accepts
 
 PLUGIN = re.compile(r"\w+")
@@ -36,18 +37,18 @@ def collect(root: Path = Path("/")) -> NodeFiles:
     if address.startswith("$("):
         # The file looks up the name of the node's host.
         address = name.rpartition("@")[2]
-    return {
-        "name": name,
-        "resolves": resolution(name.rpartition("@")[2]),
-        "cookie": cookie(home / ".erlang.cookie", name, (address, int(port or DISTRIBUTION_PORT))),
-        "data": {
+    return NodeFiles(
+        name=name,
+        resolves=resolution(name.rpartition("@")[2]),
+        cookie=cookie(home / ".erlang.cookie", name, (address, int(port or DISTRIBUTION_PORT))),
+        data={
             path.name: _creation_time(path) for path in sorted(data.glob("*@*")) if (path / "quorum").is_dir()
         },
-        "settings": {
+        settings={
             key: value for key, value in _pairs(folder / "rabbitmq.conf").items() if COLLECTED.match(key)
         },
-        "plugins": _plugins(folder / "enabled_plugins"),
-    }
+        plugins=_plugins(folder / "enabled_plugins"),
+    )
 
 
 def _environment(root: Path) -> tuple[Path, dict[str, str]]:
@@ -84,27 +85,22 @@ def flushes(root: Path = Path("/")) -> str:
 
 def resolution(host: str) -> Resolution:
     """Resolve the host name of a RabbitMQ node: its addresses or the error, and whether one is local."""
-    answer: Resolution = {"host": host, "addresses": [], "error": "", "here": False}
     try:
         entries = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
     except (OSError, UnicodeError) as error:
-        return {**answer, "error": getattr(error, "strerror", "") or str(error)}
+        return Resolution(host, [], getattr(error, "strerror", "") or str(error), here=False)
     addresses = sorted({str(entry[4][0]) for entry in entries})
-    return {**answer, "addresses": addresses, "here": any(map(_is_local_address, addresses))}
+    return Resolution(host, addresses, "", here=any(map(_is_local_address, addresses)))
 
 
 def cookie(path: Path, node: str, end: tuple[str, int]) -> Cookie:
     """The state of the cookie file, and whether the node that runs at ``end`` accepts the cookie."""
-    facts: Cookie = {"path": str(path), "there": False, "mode": "", "user": "", "running": None}
+    found = Cookie(str(path))
     with suppress(OSError):
         status = path.lstat()
-        facts |= {
-            "there": True,
-            "mode": f"{status.st_mode & 0o7777:04o}",
-            "user": name_of_id("user", status.st_uid),
-        }
-        facts["running"] = accepts(*end, node, path.read_bytes().strip())
-    return facts
+        found = Cookie(str(path), True, files.mode_of(status), name_of_id("user", status.st_uid))
+        return replace(found, running=accepts(*end, node, path.read_bytes().strip()))
+    return found
 
 
 def _pairs(path: Path) -> dict[str, str]:

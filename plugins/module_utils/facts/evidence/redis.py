@@ -8,16 +8,17 @@ import time
 from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
-from dataclasses import asdict
-from typing import cast
+from dataclasses import asdict, replace
 
-from ...checks.sections import Tick
-from ...checks.server_sections import BrokerAnswer, Lock, RedisAnswer, RedisGroup, Replica, Sentinel
+from ... import from_json
 from ...redis import queues
 from ...redis.client import NotReady, Refused, Session
 from ...redis.keys import TICKS
+from ...stack.broker_figures import BrokerAnswer
 from ...stack.model import BACKEND, Endpoint, Replication
-from .question import Depth, Question
+from ..sections.redis import Lock, RedisAnswer, RedisDetails, RedisGroup, Replica, Sentinel
+from ..sections.work import Tick
+from .question import Question
 
 SETTINGS = (
     "dir",
@@ -42,14 +43,17 @@ class _QuickSession(Session):
     timeout = 2.0
 
 
-def collect(question: Question, depth: Depth) -> RedisAnswer | None:
-    """Ask this host's Redis; None on a host without one. A managed Redis is only asked for its figures."""
-    if depth is Depth.QUICK:
-        return _quick_answer(question) if question.reaches(BACKEND) else None
+def collect(question: Question) -> RedisAnswer | None:
+    """Ask this host's Redis, or a managed one, for its figures; None on a host that asks none."""
+    return _quick_answer(question) if question.reaches(BACKEND) else None
+
+
+def details(question: Question) -> RedisDetails | None:
+    """Ask this host's Redis for all that `doctor` needs; None on a host without one."""
     if not question.runs(BACKEND):
         return None
     answer, replication = _full_answer(question), question.stack.replication
-    return {**answer, "group": _group(question, replication)} if replication else answer
+    return replace(answer, group=_group(question, replication)) if replication else answer
 
 
 def _quick_answer(question: Question) -> RedisAnswer:
@@ -61,46 +65,31 @@ def _quick_answer(question: Question) -> RedisAnswer:
             except Refused as error:
                 if error.code not in ("NOPERM", "ERR"):
                     raise
-                return {"versions": {}, "left_out": str(error)}
+                return RedisAnswer(left_out=str(error))
     except Refused as error:
-        return {"fault": str(error), "code": error.code}
+        return RedisAnswer(fault=str(error), code=error.code)
     except NotReady as error:
         if isinstance(error.__cause__, ConnectionRefusedError):
-            return {"fault": f"redis-server refuses connections at {end.host}:{end.port}"}
-        return {"fault": f"redis-server is not ready: {error}"}
+            return RedisAnswer(fault=f"redis-server refuses connections at {end.host}:{end.port}")
+        return RedisAnswer(fault=f"redis-server is not ready: {error}")
     except ValueError as error:
-        return {"fault": str(error)}
+        return RedisAnswer(fault=str(error))
 
 
 def _figures(info: Mapping[str, str]) -> RedisAnswer:
     """Extract the version, clients, uptime, keys, memory and persistence figures from Redis' INFO."""
-
-    def number(name: str, default: str = "") -> int | str:
-        text = info.get(name, default)
-        return int(text) if text.isdigit() else text
-
+    values = {name: int(text) if text.isdigit() else text for name, text in info.items()}
     counts = (count for name in _databases(info) for count in re.findall(r"^keys=(\d+)", info[f"db{name}"]))
     is_read_only = info.get("slave_read_only") == "1"
-    return {
+    figures = {
         # Valkey's `redis_version` is the Redis release that it is compatible with.
         "versions": {"redis": info.get("valkey_version") or info.get("redis_version", "")},
-        "clients": number("connected_clients", "0"),
-        "uptime": number("uptime_in_seconds", "0"),
+        "clients": values.get("connected_clients"),
+        "uptime": values.get("uptime_in_seconds"),
         "master": f"{info.get('master_host')}:{info.get('master_port')}" if is_read_only else "",
         "keys": sum(map(int, counts)),
-        "memory": {
-            "used_memory": number("used_memory"),
-            "maxmemory": number("maxmemory"),
-            "maxmemory_policy": info.get("maxmemory_policy", ""),
-        },
-        "persistence": {
-            "rdb_last_bgsave_status": info.get("rdb_last_bgsave_status", ""),
-            "rdb_last_save_time": number("rdb_last_save_time"),
-            "rdb_changes_since_last_save": number("rdb_changes_since_last_save"),
-            "aof_enabled": number("aof_enabled"),
-            "aof_last_write_status": info.get("aof_last_write_status", ""),
-        },
     }
+    return from_json.read(RedisAnswer, {**figures, "memory": values, "persistence": values})
 
 
 def _databases(info: Mapping[str, str]) -> list[str]:
@@ -116,47 +105,38 @@ def _group(question: Question, replication: Replication) -> RedisGroup:
             with Session(end.host, end.port, password, question.context(end)) as redis:
                 answer = redis.info("replication")
             master, link = answer.get("master_host", ""), answer.get("master_link_status", "up")
-            return {"role": answer["role"], "master": master, "link": link}
+            return Replica(answer["role"], master, link)
         except (NotReady, Refused, KeyError) as error:
-            return {"fault": str(error)}
+            return Replica(fault=str(error))
 
     def ask_sentinel(end: Endpoint) -> Sentinel:
         try:
             with Session(end.host, end.port, password, question.context(end)) as sentinel:
                 answer = sentinel.pairs("SENTINEL", "MASTER", replication.master)
-            return {
-                "master": answer["ip"],
-                "others": int(answer["num-other-sentinels"]),
-                "flags": answer["flags"],
-            }
+            return Sentinel(answer["ip"], int(answer["num-other-sentinels"]), answer["flags"])
         except (NotReady, Refused, KeyError) as error:
-            return {"fault": str(error)}
+            return Sentinel(fault=str(error))
 
     nodes, sentinels = replication.nodes, replication.sentinels
     with ThreadPoolExecutor(8) as pool:
-        return {
-            "nodes": dict(zip((end.on for end in nodes), pool.map(ask_node, nodes), strict=True)),
-            "sentinels": dict(
-                zip((end.on for end in sentinels), pool.map(ask_sentinel, sentinels), strict=True)
-            ),
-        }
+        return RedisGroup(
+            dict(zip((end.on for end in nodes), pool.map(ask_node, nodes), strict=True)),
+            dict(zip((end.on for end in sentinels), pool.map(ask_sentinel, sentinels), strict=True)),
+        )
 
 
-def broker_answer(question: Question) -> BrokerAnswer:
-    """The figures of the queues when Redis is the broker; {} if Redis does not answer, which `collect`
+def broker_answer(question: Question) -> BrokerAnswer | None:
+    """The figures of the queues when Redis is the broker; None if Redis does not answer, which `collect`
     reports.
     """
     apps = [asdict(app) for app in question.stack.apps]
-    try:
-        with session(question, question.redis) as redis:
-            figures = queues.count_tasks_and_consumers(redis, apps)
-            with suppress(Refused):  # the account of a managed Redis may not scan
-                for app in (one for one in apps if not one["servers_only"]):
-                    figures["queues"] += queues.undeclared(redis, app)
-            answer: BrokerAnswer = {"versions": {}, "alarms": [], "nodes": []}
-            return cast(BrokerAnswer, answer | figures)
-    except (NotReady, Refused):
-        return {}
+    with suppress(NotReady, Refused), session(question, question.redis) as redis:
+        answer = queues.count_tasks_and_consumers(redis, apps)
+        with suppress(Refused):  # the account of a managed Redis may not scan
+            for app in (one for one in apps if not one["servers_only"]):
+                answer.queues = [*(answer.queues or ()), *queues.undeclared(redis, app)]
+        return answer
+    return None
 
 
 def ticks(question: Question) -> dict[str, list[Tick]]:
@@ -191,7 +171,7 @@ def _ticks(redis: Session, database: int) -> Iterator[Tick]:
     for text in answer if isinstance(answer, list) else ():
         with suppress(ValueError, KeyError, TypeError):
             tick = json.loads(str(text))
-            yield {"time": float(tick["time"]), "origin": str(tick.get("origin", ""))}
+            yield Tick(float(tick["time"]), str(tick.get("origin", "")))
 
 
 def session(question: Question, end: Endpoint) -> Session:
@@ -202,24 +182,22 @@ def session(question: Question, end: Endpoint) -> Session:
     return redis
 
 
-def _full_answer(question: Question) -> RedisAnswer:
-    endpoint = question.redis
+def _full_answer(question: Question) -> RedisDetails:
     try:
-        with session(question, endpoint) as redis:
+        with session(question, question.redis) as redis:
             info = redis.info()
-            databases = _databases(info)
-            return {
-                **_figures(info),
-                "info": info,
-                "settings": _settings(redis),
-                "open": _is_open(redis),
-                "modules": _modules(redis),
-                "locks": _locks(redis, databases),
-            }
+            return RedisDetails(
+                **vars(_figures(info)),
+                info=info,
+                settings=_settings(redis),
+                open=_is_open(redis),
+                modules=_modules(redis),
+                locks=_locks(redis, _databases(info)),
+            )
     except NotReady as error:
-        return {"fault": str(error), "code": ""}
+        return RedisDetails(fault=str(error))
     except Refused as error:
-        return {"fault": str(error), "code": error.code}
+        return RedisDetails(fault=str(error), code=error.code)
 
 
 def _settings(redis: Session) -> dict[str, str]:
@@ -258,13 +236,7 @@ def _locks(redis: Session, databases: list[str]) -> list[Lock]:
         for key in sorted(keys[name]):
             seconds_left = redis.call("TTL", key)
             if isinstance(seconds_left, int) and seconds_left != -2:
-                lock: Lock = {
-                    "task": task_of(key),
-                    "database": int(name),
-                    "left": seconds_left,
-                    "idle": _idle_seconds(redis, key),
-                }
-                locks.append(lock)
+                locks.append(Lock(task_of(key), int(name), seconds_left, _idle_seconds(redis, key)))
     return locks[:MOST_LOCKS]
 
 

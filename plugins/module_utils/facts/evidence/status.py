@@ -8,25 +8,14 @@ import re
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import closing
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import cast
 
+from ... import from_json
 from ...backup import listing
 from ...checks.evidence import Evidence
-from ...checks.facts_section import RunMark
 from ...checks.flow import Flow
 from ...checks.limits import SHORT
-from ...checks.sections import (
-    NO_QUEUE_CHANGES,
-    NO_SERVICE,
-    Attempt,
-    FlowerAnswer,
-    FlowRecord,
-    ServiceState,
-    Status,
-)
-from ...checks.server_sections import NO_BROKER, BrokerAnswer, has_queues
 from ...host import ports, processes
 from ...host.layout import HERE
 from ...network import tls
@@ -36,10 +25,15 @@ from ...records.ledger import Entry
 from ...releases.history import History, HistoryAnswer, Release
 from ...services import out_of_service, supervisor
 from ...services.readiness import hanging
+from ...stack.broker_figures import BrokerAnswer
 from ...stack.model import BROKER, WATCHER, Endpoint, FlowerEndpoint
 from ...virtualenv import requirements
+from ..sections.host import RunMark
+from ..sections.services import Attempt, FlowerAnswer, ServiceState
+from ..sections.status import Status
+from ..sections.work import FlowRecord, QueueChanges
 from . import attempts, dropped_messages, flow, host_memory, queue_history, rabbitmq, redis, tasks, upgrades
-from .question import Depth, Question
+from .question import Question
 from .rabbitmq_figures import TIMEOUT
 
 BACKUP, BACKUP_SETTINGS = "stack-backup", Path(HERE.configuration) / "backup.json"
@@ -52,13 +46,13 @@ def flower_health(end: FlowerEndpoint, question: Question) -> FlowerAnswer:
     try:
         with closing(tls.http(end.host, end.port, TIMEOUT, question.context(end))) as connection:
             connection.request("GET", f"{end.path}/healthcheck")
-            return {"healthy": connection.getresponse().status == 200}
+            return FlowerAnswer(healthy=connection.getresponse().status == 200)
     except ConnectionRefusedError:
-        return {"fault": f"{end.service} refuses connections at {end.host}:{end.port}"}
+        return FlowerAnswer(fault=f"{end.service} refuses connections at {end.host}:{end.port}")
     except (OSError, http.client.HTTPException) as error:
-        return {"fault": f"{end.service} does not answer at {end.host}:{end.port}: {error}"}
+        return FlowerAnswer(fault=f"{end.service} does not answer at {end.host}:{end.port}: {error}")
     except ValueError as error:
-        return {"fault": str(error)}
+        return FlowerAnswer(fault=str(error))
 
 
 PACKAGES = ("celery", "kombu", "redis", "flower")
@@ -66,27 +60,29 @@ PACKAGES = ("celery", "kombu", "redis", "flower")
 
 def services(names: Sequence[str]) -> dict[str, ServiceState]:
     """The states of these services by their names."""
-    states = cast(dict[str, ServiceState], supervisor.states(names))
+    states = from_json.read(dict[str, ServiceState], supervisor.states(names))
     recorded = supervisor.recorded(names)
     for name, entry in recorded.items():
-        if states[name]["running"] and (reason := hanging(supervisor.service_of_entry(entry))):
-            states[name] |= {"state": "unhealthy", "reason": reason}
-        elif not states[name]["running"]:
-            states[name]["unit"] = supervisor.service_of_entry(entry).unit
-    listening = ports.ports_of({name: int(state["pid"] or 0) for name, state in states.items()})
-    running = {name: process for name in names if (process := processes.find(states[name]["pid"] or 0))}
+        if states[name].running and (reason := hanging(supervisor.service_of_entry(entry))):
+            states[name] = replace(states[name], state="unhealthy", reason=reason)
+        elif not states[name].running:
+            states[name] = replace(states[name], unit=supervisor.service_of_entry(entry).unit)
+    listening = ports.ports_of({name: state.pid for name, state in states.items()})
+    running = {name: process for name in names if (process := processes.find(states[name].pid))}
     links = {name: link for name in running if name in recorded and (link := _current(recorded[name]))}
     paths = processes.paths_of([running[name] for name in links])
     for name, link in links.items():
         directory = "".join(paths.get(running[name].pid, ())[:1])
-        states[name] |= {"release": _release(directory), "linked": _release(os.path.realpath(link))}
+        states[name] = replace(
+            states[name], release=_release(directory), linked=_release(os.path.realpath(link))
+        )
     return {
-        name: {
-            **states[name],
-            "listens": listening[name]["listens"],
-            "from": listening[name]["from"],
-            "frozen": name in running and running[name].state in ("T", "t"),
-        }
+        name: replace(
+            states[name],
+            listens=listening[name]["listens"],
+            from_=listening[name]["from"],
+            frozen=name in running and running[name].state in ("T", "t"),
+        )
         for name in names
     }
 
@@ -123,50 +119,44 @@ def servers(
     running = releases_running(question, states)
     out = {} if question.docker else out_of_service.read(question.ledgers).hosts
     asks_for_all = question.reaches(question.stack.broker.service)
-    speaks = has_queues(broker) and asks_for_all
+    speaks = broker is not None and broker.answered and asks_for_all
     if memory:
-        queues = broker["queues"] if broker and (speaks or end) else ()
+        queues = (broker.queues or ()) if broker and (speaks or end) else ()
         # A host that does not ask the broker may lack the password of `monitor`.
         asked = end or question.stack.endpoints.management
         api = question.management(asked, "monitor", TIMEOUT) if asked and queues else None
         history = memory.queues.collect(question, queues, api, time.time())
     else:
-        history = queue_history.read(time.time()) if question.runs(WATCHER) else {}
+        history = queue_history.read(time.time()) if question.runs(WATCHER) else QueueChanges()
     kept = memory or Memory()
     if not 0 <= time.time() - kept.attempted < SHORT:
-        sends = speaks and not (NO_BROKER | (broker or NO_BROKER))["alarms"]
+        sends = speaks and not (broker and broker.alarms)
         kept.attempts, kept.attempted = attempts.collect(question, states, sends=sends), time.time()
-    return {
-        "broker": broker,
-        "backend": redis.collect(question, Depth.QUICK),
-        "flower": own_flowers(question),
-        "idle": (NO_QUEUE_CHANGES | history)["idle"],
-        "attempts": kept.attempts,
-        "queue_history": history,
-        "work": tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
-        "flow": flows,
-        "in_use": {
-            question.host: {} if question.host in out else {app: own[0] for app, own in running.items()}
-        },
-        "maintenance": {host: asdict(absence) for host, absence in out.items()},
-        "backup": listing.uncopied_backup(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
-        "dropped": dropped_messages.collect(question),
-        "time": time.time(),
-        "ticks": redis.ticks(question) if speaks else {},
-        **_machine(question, states),
-    }
-
-
-def _machine(question: Question, states: Mapping[str, ServiceState]) -> Status:
-    """Collect the host's memory and what an upgrade of its system brings, if the stack runs right on it."""
+    found = Status(
+        broker=broker,
+        backend=redis.collect(question),
+        flower=own_flowers(question),
+        attempts=kept.attempts,
+        queue_history=history,
+        work=tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
+        flow=flows,
+        in_use={question.host: {} if question.host in out else {app: own[0] for app, own in running.items()}},
+        maintenance=out,
+        backup=listing.uncopied_backup(BACKUP_SETTINGS) if question.runs(BACKUP) else None,
+        dropped=dropped_messages.collect(question),
+        time=time.time(),
+        ticks=redis.ticks(question) if speaks else {},
+    )
     if question.docker or question.stack.found:
-        return {}
+        return found
+    # Only a stack that runs right on the host depends on its memory, and on an upgrade of its system.
     apps = [own.app for own in question.per_app() if own.services]
-    return {
-        "memory": host_memory.collect(states),
-        "offered_broker": upgrades.offered_broker() if question.runs(BROKER) else None,
-        "new_python": {app.name: upgrades.new_python(Path(app.home)) for app in apps},
-    }
+    return replace(
+        found,
+        memory=host_memory.collect(states),
+        offered_broker=upgrades.offered_broker() if question.runs(BROKER) else None,
+        new_python={app.name: upgrades.new_python(Path(app.home)) for app in apps},
+    )
 
 
 def _queues(
@@ -177,11 +167,11 @@ def _queues(
     """
     is_last = is_watcher
     while True:
-        broker, end = rabbitmq.collect(question, Depth.QUICK)
-        if not (broker and has_queues(broker) and question.reaches(question.stack.broker.service)):
+        broker, end = rabbitmq.collect(question)
+        if not (broker and broker.answered and question.reaches(question.stack.broker.service)):
             return broker, end, {}
         flows = flow.collect(question, broker, everywhere=not is_watcher)
-        seen = Evidence(question.host, time.time(), {"servers": {"broker": broker, "flow": flows}})
+        seen = Evidence(question.host, time.time(), status=Status(broker=broker, flow=flows))
         if is_last or not any(Flow(own, seen).is_in_doubt for own in question.stack.per_app()):
             return broker, end, flows
         is_last = True
@@ -196,33 +186,36 @@ def releases_running(question: Question, states: Mapping[str, ServiceState]) -> 
     found = {}
     for own in () if question.docker else (one for one in question.per_app() if one.services):
         if linked := Release.linked(Path(own.app.home)).release:
-            seen = {(NO_SERVICE | states.get(name, {}))["release"] for name in own.services} - {""}
+            seen = {states[name].release for name in own.services if name in states} - {""}
             found[own.app.name] = sorted(seen or [linked], key=lambda release: (release == linked, release))
     return found
 
 
 def take(question: Question) -> Status:
     """Collect everything that `status` shows of this host."""
-    found = without_servers(question)
-    return {**found, **servers(question, states=found["services"])}
+    own = without_servers(question)
+    found = servers(question, states=own.services)
+    return replace(
+        found, host=own.host, services=own.services, versions=own.versions, releases=own.releases, run=own.run
+    )
 
 
 def without_servers(question: Question) -> Status:
     """Collect this host's services and releases, for which no server is asked."""
     apps = question.stack.apps
     if question.stack.found:
-        return {"host": question.host, "services": {}}
-    states = question.docker["services"] if question.docker else services(question.services)
+        return Status(host=question.host)
+    states = question.docker.services if question.docker else services(question.services)
     histories = releases({app.name: Path(app.home) for app in apps})
     for name, running in releases_running(question, states).items():
         histories[name]["running"] = running
-    return {
-        "host": question.host,
-        "services": states,
-        "versions": {app.name: versions(Path(app.home)) for app in apps},
-        "releases": histories,
-        "run": {} if question.docker else cast(RunMark, current_run.last()),
-    }
+    return Status(
+        host=question.host,
+        services=states,
+        versions={app.name: versions(Path(app.home)) for app in apps},
+        releases=histories,
+        run=from_json.read(RunMark, {} if question.docker else current_run.last()),
+    )
 
 
 def own_flowers(question: Question) -> dict[str, FlowerAnswer]:

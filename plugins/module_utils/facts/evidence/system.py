@@ -8,13 +8,13 @@ import ssl
 import time
 from pathlib import Path
 
-from ...checks.sections import HomebrewLeftovers, Selinux, System
 from ...host import files, machine
 from ...host.layout import HERE
 from ...network import tls
 from ...services import brew_services
 from ...services.control import tail
 from ...stack.model import FlowerEndpoint
+from ..sections.host import HomebrewLeftovers, Selinux, System
 from .question import Question
 
 # Directories in which services write; missing ones are left out.
@@ -34,24 +34,24 @@ def collect(question: Question, root: Path = Path("/")) -> System:
     HTTP status.
     """
     disks = machine.disks([str(path) for name in WRITTEN if (path := root / name).exists()])
-    return {
-        "clock": time.time(),
-        "overcommit": files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
-        "disks": disks,
-        "selinux": _selinux(root),
-        "flower": {
+    return System(
+        clock=time.time(),
+        overcommit=files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
+        disks=disks,
+        selinux=_selinux(root),
+        flower={
             app.name: _flower(app.flower, question.context(app.flower))
             for app in question.stack.apps
             if app.flower and question.runs(app.flower.service)
         },
-        "homebrew": homebrew(Path(HERE.prefix), root) if HERE.prefix else None,
-    }
+        homebrew=homebrew(Path(HERE.prefix), root) if HERE.prefix else None,
+    )
 
 
 def _selinux(root: Path) -> Selinux:
     enforcing = files.text_or_empty(root / "sys/fs/selinux/enforce").strip() == "1"
     lines = tail(str(root / "var/log/audit/audit.log"), AUDIT_LINES) if enforcing else []
-    return {"enforcing": enforcing, "denials": [line for line in lines if DENIED.search(line)][-10:]}
+    return Selinux(enforcing, [line for line in lines if DENIED.search(line)][-10:])
 
 
 def _flower(end: FlowerEndpoint, context: ssl.SSLContext | None) -> int:
@@ -77,4 +77,4 @@ def homebrew(prefix: Path, root: Path = Path("/"), owner: int = 0) -> HomebrewLe
         for path in (prefix / parent).glob(f"{name}*")
         if path.lstat().st_uid == owner
     ]
-    return {"daemons": daemons, "root_owned": [str(path) for path in owned]}
+    return HomebrewLeftovers(daemons, [str(path) for path in owned])

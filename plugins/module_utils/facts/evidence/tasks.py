@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-import json
 import time
 from contextlib import suppress
-from dataclasses import asdict
 
-from ...checks.sections import WorkRecord
 from ...outcomes import kept, record, unfinished, workers
 from ...outcomes.counts import rows_of
 from ...outcomes.record import Outcomes
@@ -15,13 +12,13 @@ from ...outcomes.summary import RECENT, Reader, summaries
 from ...redis import schedule
 from ...redis.client import NotReady, Refused, Session
 from ...stack.model import App
+from ..sections.work import Work
 from . import redis
 from .question import Question
 
 
-def collect(question: Question, readers: dict[str, Reader] | None = None) -> dict[str, WorkRecord]:
-    """Read each application's task outcomes and schedule from Redis, for checks/work.py; {} if Redis does not
-    answer.
+def collect(question: Question, readers: dict[str, Reader] | None = None) -> dict[str, Work]:
+    """Read each application's task outcomes and schedule from Redis; {} if Redis does not answer.
 
     The watcher passes the same `readers` at each look.
     """
@@ -30,7 +27,7 @@ def collect(question: Question, readers: dict[str, Reader] | None = None) -> dic
     return {}
 
 
-def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) -> WorkRecord:
+def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) -> Work:
     planned, now = schedule.read(session, app.db), time.time()
     reader = Reader() if readers is None else readers.setdefault(app.name, Reader())
     levels = reader.buckets(session, now)
@@ -43,18 +40,15 @@ def _work_record(session: Session, app: App, readers: dict[str, Reader] | None) 
     failures, totals = record.failures(session), record.totals(session)
     has_retries = any(row.counts.retried for row in rows_of(levels[0]))
     retries = record.failures(session, record.RETRIES) if has_retries else ()
-    found: WorkRecord = {
-        "tasks": summaries(levels, failures, now, each, totals, retries),
-        "schedule": planned if has_beat else None,
+    return Work(
+        tasks=summaries(levels, failures, now, each, totals, retries),
+        schedule=planned if has_beat else None,
         # These do not expire, and without the record no success would end a failure.
-        "entries": record.entries(session) if app.task_outcomes else (),
-        "unfinished": unfinished.read(session, now, record.HOUR),
-        "kept": len(kept.saved(session, now)),
-        "totals": totals,
-    }
-    # As evidence from another host is: lists in place of tuples.
-    as_json: WorkRecord = json.loads(json.dumps(found, default=asdict))
-    return as_json
+        entries=record.entries(session) if app.task_outcomes else (),
+        unfinished=unfinished.read(session, now, record.HOUR),
+        kept=len(kept.saved(session, now)),
+        totals=totals,
+    )
 
 
 def last_ends(question: Question) -> dict[str, int]:

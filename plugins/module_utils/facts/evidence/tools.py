@@ -8,11 +8,11 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from ...checks.facts_section import FailedTool
 from ...host import files, programs
 from ...host.layout import HERE
 from ...rabbitmq import epmd
 from ...stack.model import BROKER
+from ..sections.host import FailedTool
 
 SECONDS = 15.0
 MOST_LINES = 4
@@ -37,13 +37,13 @@ def failing(services: Sequence[str], root: Path = Path("/")) -> list[FailedTool]
         if path and (lines := _error_of([path, *words])):
             switches = tool == "rabbitmqctl" and not HERE.prefix
             found.append(
-                {
-                    "service": service,
-                    "command": " ".join([*(["sudo"] if switches else []), tool, *words]),
-                    "lines": lines,
-                    "expired": ACCOUNT if switches and _has_expired(ACCOUNT, root) else "",
-                    "path": _unusable_path(root) if switches else "",
-                }
+                FailedTool(
+                    service=service,
+                    command=" ".join([*(["sudo"] if switches else []), tool, *words]),
+                    lines=lines,
+                    expired=ACCOUNT if switches and _has_expired(ACCOUNT, root) else "",
+                    path=_unusable_path(root) if switches else "",
+                )
             )
     return found
 

@@ -6,12 +6,12 @@ from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 
-from ...checks.sections import NewPython, OfferedBroker
 from ...host.new_python import mismatch
 from ...packages import versions
 from ...packages.dpkg import Dpkg
 from ...packages.series_pins import FILE
 from ...version import numbers
+from ..sections.host import NewPython, OfferedBroker
 
 SERVER = versions.WATCHED[0]
 # What apt's choice depends on, below the root.
@@ -33,11 +33,11 @@ def _offered_broker(root: Path, changed: tuple[int, ...]) -> OfferedBroker | Non
     if not offered or numbers(offered)[:2] <= (series := numbers(installed[SERVER])[:2]):
         return None
     chosen = versions.preferred([SERVER], with_series_pins=True).get(SERVER, "")
-    return {"installed": installed[SERVER], "offered": offered, "is_held": numbers(chosen)[:2] == series}
+    return OfferedBroker(installed[SERVER], offered, is_held=numbers(chosen)[:2] == series)
 
 
 def new_python(home: Path) -> NewPython | None:
     """What became of the Python of the virtualenv in an application's `home`; None if it is still there."""
     if not (said := mismatch(home / "venv")):
         return None
-    return {"mismatch": said, "is_ours": (home / "venv").resolve().is_relative_to(home.resolve() / "venvs")}
+    return NewPython(said, is_ours=(home / "venv").resolve().is_relative_to(home.resolve() / "venvs"))

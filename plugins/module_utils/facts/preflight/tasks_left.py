@@ -79,8 +79,8 @@ def _in_redis(ledger: Ledger, asked: FormerBrokers) -> dict[str, int]:
     except (client.NotReady, client.Refused):
         return {}
     counts: dict[str, int] = {}
-    for queue in answer["queues"]:
-        if queue["name"] != queues.TICKS:
-            counts[queue["name"]] = counts.get(queue["name"], 0) + queue["ready"] + queue["unacknowledged"]
-    counts[COUNTDOWN] = sum(answer["delayed"].values())
+    for queue in answer.queues or ():
+        if queue.name != queues.TICKS:
+            counts[queue.name] = counts.get(queue.name, 0) + queue.ready + queue.unacknowledged
+    counts[COUNTDOWN] = sum(answer.delayed.values())
     return {name: count for name, count in counts.items() if count}

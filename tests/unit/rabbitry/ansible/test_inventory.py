@@ -132,8 +132,8 @@ def test_states_have_the_names_that_supervisors_use(
     told: dict[str, Any], name: str, running: bool, reason: str
 ) -> None:
     found = docker.state(cast(Any, Fake(**told)))
-    assert (found["state"], found["running"], found["reason"]) == (name, running, reason)
-    assert found["listens"] == [5673] and found["environment_file"] == "/etc/rabbitry/celery.env"
+    assert (found.state, found.running, found.reason) == (name, running, reason)
+    assert found.listens == [5673] and found.environment_file == "/etc/rabbitry/celery.env"
 
 
 def test_an_inventory_outside_of_a_checkouts_folder_gets_the_defaults(root: Path) -> None:

@@ -8,7 +8,6 @@ from pathlib import Path
 from unittest.mock import patch
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 
 from rabbitry.commands.daily.dev import dev
 from rabbitry.commands.setup.up import up
@@ -16,6 +15,7 @@ from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
 from tests.unit.shared.evidence.quick import BEAT, JUDGE, WORKER, broker, quick
+from tests.unit.shared.evidence.typed import status_evidence
 from tests.unit.shared.stack import stack_document
 
 
@@ -53,7 +53,7 @@ def test_the_lock_names_its_process_for_as_long_as_it_is_held(environment: Envir
 
 def slugs(state: str, consumers: int = 1, **others: dict[str, str]) -> set[str]:
     services = {name: {"state": state} for name in (WORKER, BEAT)} | others
-    evidence = Evidence.from_status(quick(services=services, answer=broker(5, consumers)))
+    evidence = status_evidence(quick(services=services, answer=broker(5, consumers)))
     return {one.slug for one in JUDGE.findings([evidence])}
 
 

@@ -168,7 +168,7 @@ def test_a_countdown_that_the_broker_does_not_allow_is_named(tmp_path: Path) -> 
 def test_a_worker_that_is_full_of_countdowns_is_named_while_tasks_wait() -> None:
     def found(ready: int, idle: dict[str, int]) -> Any:
         app = {"nodes": {"a@web1": ["default"], "b@web1": ["math"]}, "idle_with_countdowns": idle}
-        queues = [{"name": "default", "vhost": STACK.app.vhost, "messages": ready + 8}]
+        queues = [{"name": "default", "vhost": STACK.app.vhost, "ready": ready, "unacknowledged": 8}]
         evidence = app_evidence("localhost", 0, {"app": app, "rabbitmq": {"queues": queues}})
         return checks()["application/full_of_countdowns"](STACK, evidence)
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.service import UNKNOWN
 
@@ -13,8 +12,8 @@ from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.quoted_errors import with_known_error
-from rabbitry.status.health import Overview
 from tests.unit.shared.evidence.quick import JUDGE, quick
+from tests.unit.shared.evidence.typed import overview_of, status_evidence
 
 FULL = "ERR max number of clients reached"
 NOT_JSON = "EncodeError: Object of type Receipt is not JSON serializable"
@@ -28,8 +27,8 @@ OVERDUE = Finding("the entry `a` is overdue: beat could not send it", slug="beat
 def screens(fault):
     """What `status` and `doctor` say of a Redis that runs and answers with this error."""
     state = quick(backend={"fault": fault})
-    evidence = Evidence.from_status(state)
-    (shown,) = status.faults_of(Overview(JUDGE.stack, {evidence.host: state}, annotate=with_known_error))
+    evidence = status_evidence(state)
+    (shown,) = status.faults_of(overview_of(JUDGE.stack, {evidence.host: state}, annotate=with_known_error))
     (found,) = doctor.examine(StackEvidence(JUDGE.stack, [evidence], [], {}), doctor.choose(()))
     return f"{shown.message} {shown.log} {shown.hint}", f"{found.evidence} {found.why} {found.command}"
 

@@ -69,7 +69,7 @@ def test_a_setting_of_a_working_redis_is_put_back_without_a_restart(slug):
 @pytest.mark.parametrize("check", [redis.eviction, redis.password_missing])
 def test_the_fix_of_one_redis_leaves_those_of_other_hosts_alone(check):
     changed = [{**EDITED, "kind": "settings"}]
-    answer = {"open": True, "info": {}, "settings": {"maxmemory-policy": "allkeys-lru"}}
+    answer = {"open": True, "keys": 0, "memory": {"maxmemory_policy": "allkeys-lru"}}
     seen = app_evidence("web1", 1000.0, {"redis": answer, "facts": {"drift": changed}})
     found = check(Stack.from_data(cluster_document.document()), seen)
     hosts = host(drift=changed), host("web2", drift=[EDITED]), host("web3", redis_server="stopped")

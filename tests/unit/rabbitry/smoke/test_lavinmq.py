@@ -55,8 +55,8 @@ def test_status_has_its_queues_and_no_figures_that_it_does_not_tell(stack):
     described, secrets = stack
     question = Question(Stack.from_data(described), secrets, described["hosts"][0]["name"])
     answer = rabbitmq_figures.managed_broker(question, question.stack.endpoints.amqp)
-    assert (answer["versions"], answer["alarms"], answer["nodes"]) == ({"lavinmq": "2.9.0"}, [], [])
-    assert [(one["name"], one["ready"], one["consumers"]) for one in answer["queues"]] == [("default", 3, 1)]
+    assert (answer.versions, answer.alarms, answer.nodes) == ({"lavinmq": "2.9.0"}, [], [])
+    assert [(one.name, one.ready, one.consumers) for one in answer.queues] == [("default", 3, 1)]
 
 
 def test_the_missing_health_checks_stop_no_command(stack):

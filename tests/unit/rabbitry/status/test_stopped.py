@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
 from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.status import stopped
 from tests.unit.shared.evidence.quick import JUDGE, WORKER, quick
+from tests.unit.shared.evidence.typed import status_evidence
 from tests.unit.shared.stack.stack_document import document
 
 STACK = Stack.from_data(document())
@@ -20,7 +20,7 @@ FAILED = {"state": "failed", "enabled": True}
 
 
 def seen(services):
-    return [Evidence.from_status(quick(services=services))]
+    return [status_evidence(quick(services=services))]
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,6 @@ from __future__ import annotations
 import sys
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks import work as evidence_work
 
 from rabbitry.commands.diagnosis.status import faults_of
 from rabbitry.status import terminal
@@ -70,17 +69,6 @@ def test_the_screen_does_not_grow_with_the_project(printed, count):
     lines = printed(work=work(tasks, [entry(name, every=900) for name in tasks]))
     assert lines[0].startswith("local: no findings; ") and len(lines) <= 40
     assert any(line.endswith(" more: ./inv schedule") for line in lines)
-
-
-def test_the_record_is_not_parsed_again_for_each_layout_that_is_tried(printed, monkeypatch):
-    parsed, build = [], evidence_work.build
-    monkeypatch.setattr(evidence_work, "build", lambda *given: parsed.append(given[2]) or build(*given))
-    counts = []
-    for count in (2, 30):
-        tasks = {f"shop.task_{number}": USUAL for number in range(count)}
-        printed(work=work(tasks, [entry(name, every=900) for name in tasks]))
-        counts.append(parsed.count("tasks") - sum(counts))
-    assert counts[0] == counts[1] > 0
 
 
 def test_a_small_project_is_shown_whole(printed):

@@ -10,6 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import tasks
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
 
 from rabbitry.status.work import AppWork
 from tests.unit.shared.evidence.overviews import overview
@@ -69,7 +70,9 @@ def look(worker, monkeypatch):
             worker.tally.add("shop.work", "1", 0, state, None, 0.1, cause if exception else None)
             worker.write()
         clock.now = NOW
-        record = tasks._work_record(worker.redis, stack().app, None) | {"schedule": work()["app"]["schedule"]}
+        record = as_data(tasks._work_record(worker.redis, stack().app, None)) | {
+            "schedule": work()["app"]["schedule"]
+        }
         return overview(work={"app": record}, **parts)
 
     return after

@@ -32,10 +32,8 @@ LOGIN = {"username": "app", "vhost": "app", "code": 0, "text": ""}
 MAY = {"user": "app", "vhost": "app", "configure": ".*", "write": ".*", "read": ".*"}
 SERVER = {
     "name": "rabbit@localhost",
-    "mem_alarm": False,
     "mem_used": 150_000_000,
     "mem_limit": 10_110_604_083,
-    "disk_free_alarm": False,
     "disk_free": 78_024_986_624,
     "disk_free_limit": 200_000_000,
 }
@@ -44,7 +42,7 @@ ANSWERS: Mapping[str, Any] = {
     "users": [{"name": name, "tags": []} for name in ("admin", "app", "monitor")],
     "vhosts": [{"name": "app"}],
     "permissions": [MAY],
-    "queues": [{"name": "default", "vhost": "app", "type": "quorum", "durable": True}],
+    "queues": [{"name": name, "vhost": "app", "type": "quorum"} for name in STACK.app.queues],
 }
 UP = {"running": True, "state": "running", "enabled": True, "restarts": 0, "reason": ""}
 DOWN = {"running": False, "state": "crashing", "enabled": True, "restarts": 4, "reason": "exit-code 1"}
@@ -60,7 +58,8 @@ def evidence(
     drift: tuple[tuple[str, str, str], ...] = (),
 ) -> Evidence:
     """A host's evidence; `drift` are (kind, name, why)."""
-    broker = {"node": {**NODE, **(node or {})}, "login": LOGIN, **ANSWERS, **(answers or {})}
+    lists = {} if "fault" in (answers or {}) else ANSWERS
+    broker = {"node": {**NODE, **(node or {})}, "login": LOGIN, **lists, **(answers or {})}
     return app_evidence(
         "localhost",
         0.0,

@@ -7,6 +7,7 @@ from typing import Any
 from rabbitry.status.health import Overview
 from tests.unit.shared.evidence.quick import NOW, quick
 from tests.unit.shared.evidence.task_record import RELEASE
+from tests.unit.shared.evidence.typed import overview_of
 from tests.unit.shared.stack.stack_document import stack
 
 USES = [
@@ -24,4 +25,4 @@ def overview(**parts: Any) -> Overview:
         "listens": [5671, 5672, 15671, 15672, 15692, 25672],
         "pid": 4194303,
     }
-    return Overview(stack(), {"localhost": answer})
+    return overview_of(stack(), {"localhost": answer})

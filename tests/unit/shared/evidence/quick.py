@@ -6,13 +6,12 @@ import copy
 from collections.abc import Mapping
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Status
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.quick_check import Look
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.settings import Settings
 
-from tests.unit.shared.evidence.typed import with_known_keys
+from tests.unit.shared.evidence.typed import status_evidence, with_known_keys
 from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 NOW = 1_800_000_000.0
@@ -86,4 +85,4 @@ def quick(
 
 def look(*arguments: Any, verb: str = "", **parts: Any) -> Look:
     """The watcher's look, with the arguments of `quick`."""
-    return Look(Evidence.from_status(quick(*arguments, **parts)), verb)
+    return Look(status_evidence(quick(*arguments, **parts)), verb)

@@ -6,16 +6,21 @@ import functools
 import types
 import typing
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
+from dataclasses import is_dataclass, replace
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Sections
+from ansible_collections.rabbitry.stack.plugins.module_utils import from_json
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import FIELDS, Evidence
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 
-# Lists whose entries keep all that RabbitMQ's API tells, and a key of files from 1.0.0.
-UNTYPED = (".rabbitmq.queues", ".rabbitmq.nodes", ".redis.ticks")
+from rabbitry.status.health import Overview
+
 # Keys of the probe that no check reads.
-UNTYPED += (".facts.seal", ".facts.listeners[].service", ".facts.by_hand[].pid")
-key_types = functools.cache(typing.get_type_hints)
+UNTYPED = (".facts.seal", ".facts.listeners[].service", ".facts.by_hand[].pid")
+
+
+@functools.cache
+def key_types(kind):
+    return {name.removesuffix("_"): hint for name, hint in typing.get_type_hints(kind).items()}
 
 
 def unknown_keys(kind, value, path: str = "") -> Iterator[str]:
@@ -23,7 +28,7 @@ def unknown_keys(kind, value, path: str = "") -> Iterator[str]:
     origin, arguments = typing.get_origin(kind), typing.get_args(kind)
     if origin in (types.UnionType, typing.Union):
         yield from unknown_keys(arguments[0], value, path)
-    elif typing.is_typeddict(kind) and isinstance(value, Mapping):
+    elif (typing.is_typeddict(kind) or is_dataclass(kind)) and isinstance(value, Mapping):
         for key in (key for key in value if f"{path}.{key}" not in UNTYPED):
             if key in key_types(kind):
                 yield from unknown_keys(key_types(kind)[key], value[key], f"{path}.{key}")
@@ -41,9 +46,33 @@ def with_known_keys(kind, value):
     return value
 
 
+def built(kind, data):
+    """The dataclass `kind` of hand-written JSON, as a command builds it of a host's answer."""
+    return from_json.read(kind, with_known_keys(kind, data))
+
+
+def status_evidence(status) -> Evidence:
+    """The quick evidence of a host, of its status as JSON."""
+    return Evidence.from_status(built(Status, status))
+
+
+def overview_of(stack, states, **more) -> Overview:
+    """The overview of a stack, of each host's status as JSON."""
+    return Overview(stack, built(dict[str, Status], states), **more)
+
+
+def with_sections(evidence: Evidence, **sections) -> Evidence:
+    """The evidence with these further sections, as JSON."""
+    more = host_evidence(evidence.host, evidence.time, sections)
+    names = (FIELDS.get(name, name) for name in sections)
+    return replace(evidence, **{name: getattr(more, name) for name in names})
+
+
 def host_evidence(host: str, time: float, sections=None, faults=None) -> Evidence:
     """The evidence of a host, of sections as the collectors return them."""
-    return Evidence(host, time, with_known_keys(Sections, sections or {}), faults or {})
+    sections = sections or {}
+    with_known_keys(Evidence, {FIELDS.get(name, name): section for name, section in sections.items()})
+    return Evidence.of(sections, host=host, time=time, faults=faults or {})
 
 
 def app_evidence(host: str, time: float, sections=None) -> Evidence:
@@ -51,7 +80,7 @@ def app_evidence(host: str, time: float, sections=None) -> Evidence:
     sections = dict(sections or {})
     if "app" in sections:
         sections["app"] = {"app": sections["app"]}
-    for name, key in (("rabbitmq", "login"), ("system", "flower"), ("servers", "ticks"), ("redis", "ticks")):
+    for name, key in (("rabbitmq", "login"), ("system", "flower"), ("servers", "ticks")):
         if key in (sections.get(name) or {}):
             sections[name] = {**sections[name], key: {"app": sections[name][key]}}
     return replace(host_evidence(host, time, sections), app_name="app")

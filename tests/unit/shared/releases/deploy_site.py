@@ -8,6 +8,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
 
 from rabbitry.ansible import playbooks
@@ -19,6 +20,7 @@ from rabbitry.messages import trial
 from rabbitry.smoke import proof
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
+from tests.unit.shared.evidence.typed import built
 from tests.unit.shared.servers.fake_record import FakeRedis
 
 OLD, NEW = {"release": "a" * 16, "venv": "e" * 16}, {"release": "b" * 16, "venv": "e" * 16}
@@ -82,7 +84,8 @@ class Site:
     def host_states(self, *_: Any, servers: bool) -> dict[str, Any]:
         queues = [{"vhost": "app", "name": name, "ready": ready} for name, ready in self.ready.items()]
         return {
-            name: {"releases": {"app": one}, "broker": {"queues": queues}} for name, one in self.told.items()
+            name: built(Status, {"releases": {"app": one}, "broker": {"queues": queues}})
+            for name, one in self.told.items()
         }
 
     def prove(self, *_: Any, trusts_long_tasks: bool = True, **__: Any) -> proof.Result:

@@ -6,6 +6,7 @@ from dataclasses import replace
 from urllib.parse import quote
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.broker_objects import BrokerObjects
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.rabbitmq import VhostObjects
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import celery_topology
 
 from rabbitry.stack.model import Stack
@@ -34,4 +35,4 @@ class Lists:
         return {"queues": self.queues, "policies": self.policies, "bindings": bindings}
 
     def objects(self):
-        return BrokerObjects.from_answers(self.answers())
+        return BrokerObjects.from_answers(VhostObjects(**self.answers()))

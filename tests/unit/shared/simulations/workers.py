@@ -19,9 +19,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.ques
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import unfinished
 
 from rabbitry.stack.model import Stack
-from rabbitry.status.health import Overview
 from tests.support.celery_faults.library import LIB
 from tests.unit.shared.evidence.quick import EMPTY, NOW, PORT, quick, service
+from tests.unit.shared.evidence.typed import overview_of
 from tests.unit.shared.servers.fake_record import FakeRedis
 from tests.unit.shared.stack.stack_document import SECRETS, document
 
@@ -313,7 +313,7 @@ class Site:
             f"stack-worker-{one.name}": service(since=one.tally.runs.started, **{"from": [PORT + one.pid]})
             for one in self.workers
         }
-        overview = Overview(stack, {"localhost": state})
+        overview = overview_of(stack, {"localhost": state})
         assert all(what.startswith("the wait") for what in overview.unseen), overview.unseen
         return overview
 

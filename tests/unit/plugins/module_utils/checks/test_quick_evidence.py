@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence, with_broker
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import with_broker
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import NEVER
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import catalog
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import queue_history
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.work import QueueChanges
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import Stack
 
 from tests.unit.shared.evidence.quick import (
@@ -25,6 +25,7 @@ from tests.unit.shared.evidence.quick import (
     settings,
     with_queue,
 )
+from tests.unit.shared.evidence.typed import status_evidence, with_sections
 from tests.unit.shared.stack.stack_document import application, document
 
 HUNG = {"state": "unhealthy", "reason": "`ready` was not touched for 40 s"}
@@ -33,7 +34,7 @@ MEMORY = {"used_memory": 95, "maxmemory": 100, "maxmemory_policy": "noeviction"}
 
 def found(*answers: dict[str, Any], plan: dict[str, Any] | None = None) -> list[Finding]:
     judge = catalog.judge_of(Stack.from_data(plan)) if plan else JUDGE
-    return judge.findings(with_broker([Evidence.from_status(one) for one in answers]))
+    return judge.findings(with_broker([status_evidence(one) for one in answers]))
 
 
 def slugs(**given: Any) -> list[str]:
@@ -74,16 +75,16 @@ def test_a_broker_that_is_gone_hides_what_follows() -> None:
 
 
 def test_a_silent_server_gives_way_to_a_finding_that_says_why() -> None:
-    silent = Evidence.from_status(quick(answer={"fault": "refused"}))
+    silent = status_evidence(quick(answer={"fault": "refused"}))
     node = {"node": {"plugins": []}, "fault": "refused"}
-    full = replace(silent, sections={**silent.sections, "rabbitmq": node})
+    full = with_sections(silent, rabbitmq=node)
     assert [one.slug for one in JUDGE.findings([full])] == ["rabbitmq/management_disabled"]
 
 
 def test_a_quick_request_that_timed_out_counts_for_nothing_beside_a_full_answer() -> None:
-    late = Evidence.from_status(quick(answer={"fault": "timed out"}, backend={"fault": "timed out"}))
-    full = {"rabbitmq": {"queues": broker()["queues"]}, "redis": {"info": {}}}
-    assert JUDGE.findings([replace(late, sections={**late.sections, **full})]) == []
+    late = status_evidence(quick(answer={"fault": "timed out"}, backend={"fault": "timed out"}))
+    full = {"rabbitmq": {"queues": broker()["queues"]}, "redis": {"keys": 0}}
+    assert JUDGE.findings([with_sections(late, **full)]) == []
 
 
 @pytest.mark.parametrize("full", [{"answer": broker(disk_free=3e8)}, {"backend": {"memory": MEMORY}}])
@@ -210,11 +211,13 @@ def test_a_worker_that_holds_tasks_and_ends_none_is_seen_after_the_longest_task(
         # Its last task ended after a minute.
         sample = queue_history.Flow(second, 5, 9, min(second // 15, 4), is_held=True)
         counter.update({("app", "default"): sample}, {}, second)
-        idle = queue_history.read(second + 10, file).get("idle", {})
-        if said := slugs(seconds=second, answer=broker(5, 1), idle=idle):
+        idle = queue_history.read(second + 10, file).idle
+        if said := slugs(seconds=second, answer=broker(5, 1), queue_history={"idle": idle}):
             first.setdefault(said[0], second)
     assert list(first) == ["celery/no_answer"]
     assert 60 + 300 + 60 < first["celery/no_answer"] <= 60 + 300 + 60 + 30
-    assert queue_history.read(2000, file) == {}, "the count of a watcher that has ended says nothing"
+    assert queue_history.read(2000, file) == QueueChanges(), (
+        "the count of a watcher that has ended says nothing"
+    )
     # Where nothing waits, nothing has to end.
-    assert counter.update({}, {}, 900)["idle"] == {} and not file.exists()
+    assert counter.update({}, {}, 900).idle == {} and not file.exists()

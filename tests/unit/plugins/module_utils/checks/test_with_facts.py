@@ -6,7 +6,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.known import KNOWN
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import host
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import failing
-from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import (
+    DockerFacts,
+    Question,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure.facts import no_access
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
@@ -15,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message impor
 from rabbitry.doctor.quoted_errors import with_known_error
 from tests.unit.shared.evidence.quick import BEAT, JUDGE, NOW, WORKER
 from tests.unit.shared.evidence.services import evidence, state
+from tests.unit.shared.evidence.typed import with_sections
 from tests.unit.shared.stack.stack_document import stack
 
 ERROR = "Error: [Errno 111] Connection refused"
@@ -101,8 +105,8 @@ def test_differences_that_the_facts_only_count_keep_their_finding():
 
 
 def test_a_cause_that_only_the_user_can_remove_keeps_its_hint_and_has_the_facts():
-    full = seen([EDITED]).sections | {"system": {"disks": [{"path": "/var", "free": 0, "total": 2**40}]}}
-    (finding,) = JUDGE.findings([evidence(full.pop("pulse")["services"], **full)])
+    full = with_sections(seen([EDITED]), system={"disks": [{"path": "/var", "free": 0, "total": 2**40}]})
+    (finding,) = JUDGE.findings([full])
     assert finding.slug == "host/disk_full" and finding.command != "./inv up"
     assert finding.evidence == (ERROR,) and EDITED["why"] in finding.facts[0]
 
@@ -134,6 +138,6 @@ def test_an_alert_has_the_same_lines():
 def test_nothing_is_tried_for_healthy_services_and_a_container_says_what_was_not():
     services = {WORKER: state("crashing"), BEAT: state()}
     assert failing.collect(Question(stack(), {}, "localhost"), evidence({BEAT: state()})) == {}
-    in_docker = Question(stack(), {}, "localhost", docker={"services": services})
+    in_docker = Question(stack(), {}, "localhost", docker=DockerFacts())
     (finding,) = JUDGE.findings([evidence(services, access=failing.collect(in_docker, evidence(services)))])
     assert finding.facts == (f"not tried: {failing.IN_CONTAINER}",)

@@ -54,10 +54,10 @@ class Server:
 
 def test_queues_have_the_fields_that_those_of_rabbitmq_have() -> None:
     found = queues.count_tasks_and_consumers(Server(), [APP])  # type: ignore[arg-type]
-    counts = {one["name"]: (one["ready"], one["unacknowledged"], one["consumers"]) for one in found["queues"]}
+    counts = {one.name: (one.ready, one.unacknowledged, one.consumers) for one in found.queues}
     assert counts == {"default": (0, 1, 0), "math": (2, 1, 1), queues.TICKS: (0, 0, 1)}
-    assert found["delayed"] == {"app": 1}
-    assert {(one["queue"], one["peer"]) for one in found["consumers"]} == {
+    assert found.delayed == {"app": 1}
+    assert {(one.queue, one.peer) for one in found.consumers} == {
         ("math", 40001),
         (queues.TICKS, 40001),
     }
@@ -66,13 +66,13 @@ def test_queues_have_the_fields_that_those_of_rabbitmq_have() -> None:
 def test_workers_without_a_name_may_wait_for_all_queues(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(f"{__name__}.CLIENTS", CLIENTS.replace("name=sums@web1", "name="))
     found = queues.count_tasks_and_consumers(Server(), [APP])  # type: ignore[arg-type]
-    assert [one["consumers"] for one in found["queues"]] == [2, 2, 2]
+    assert [one.consumers for one in found.queues] == [2, 2, 2]
 
 
 def test_of_many_held_messages_only_the_number_is_read(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(queues, "MOST_READ", 2)
     found = queues.count_tasks_and_consumers(Server(), [APP])  # type: ignore[arg-type]
-    assert found["delayed"] == {"app": 3}
+    assert found.delayed == {"app": 3}
 
 
 class WithOtherLists(Server):
@@ -95,7 +95,7 @@ class WithOtherLists(Server):
 def test_tasks_in_an_undeclared_queue_are_counted(workers: int, consumers: int) -> None:
     app = {**APP, "workers": [{"name": "sums"}] * workers}
     (found,) = queues.undeclared(WithOtherLists(), app)  # type: ignore[arg-type]
-    assert (found["name"], found["ready"], found["consumers"]) == ("celery", 40, consumers)
+    assert (found.name, found.ready, found.consumers) == ("celery", 40, consumers)
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_an_idle_client_is_a_consumer_only_if_it_holds_tasks_of_the_queue(
     monkeypatch.setattr(f"{__name__}.CLIENTS", idle)
     monkeypatch.setattr(Server, "unacked", (held(holds),))
     (found,) = queues.undeclared(WithOtherLists(), APP)  # type: ignore[arg-type]
-    assert found["consumers"] == consumers
+    assert found.consumers == consumers
 
 
 def test_the_lists_are_those_of_kombu() -> None:
@@ -135,5 +135,5 @@ def test_where_redis_lists_no_clients_the_declared_workers_count() -> None:
             return super().call(*words)
 
     found = queues.count_tasks_and_consumers(Narrow(), [APP])  # type: ignore[arg-type]
-    assert [(one["ready"], one["consumers"]) for one in found["queues"]] == [(0, 0), (2, 1), (0, 1)]
-    assert "consumers" not in found and "CLIENT LIST" in found["left_out"]
+    assert [(one.ready, one.consumers) for one in found.queues] == [(0, 0), (2, 1), (0, 1)]
+    assert found.consumers is None and "CLIENT LIST" in found.left_out

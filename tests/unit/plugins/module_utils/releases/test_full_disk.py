@@ -6,7 +6,6 @@ import errno
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run, ledger, seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
@@ -16,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.disk_and_
 
 from rabbitry.hosts.releases import ReleaseHistory
 from tests.unit.shared.evidence.quick import JUDGE
+from tests.unit.shared.evidence.typed import status_evidence
 from tests.unit.shared.releases.history_home import Home
 
 
@@ -75,7 +75,7 @@ def test_a_host_that_is_set_up_needs_space_for_this_run(free: int, release: int,
 def test_a_process_in_another_release_than_the_linked_one(release: str, at_work: int, count: int) -> None:
     state = {"running": True, "state": "running", "release": release * 16, "linked": "b" * 16}
     status = {"services": {JUDGE.stack.app.services[0]: state}, "run": {"at_work": at_work}}
-    found = JUDGE.every(Evidence.from_status({"host": "localhost", "time": 0, **status}))
+    found = JUDGE.every(status_evidence({"host": "localhost", "time": 0, **status}))
     assert (
         sum("runs release aaaaaaaa, and its next start would run bbbbbbbb" in one.wrong for one in found)
         == count

@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import Rounds
 
 from tests.unit.shared.evidence.quick import JUDGE, NOW, WORKER, look, settings
+from tests.unit.shared.evidence.typed import with_sections
 
 LOST = Finding(
     "the pool gevent is missing", slug="celery/pool_package", command="./inv deploy", host="localhost"
@@ -25,7 +26,7 @@ FAILED = {WORKER: {"state": "failed"}}
 
 def test_an_examination_has_only_what_no_look_shows() -> None:
     seen = look(services={"stack-flower": {"state": "stopped"}}).evidence
-    full = replace(seen, sections={**seen.sections, "backup": {"due": NOW, "fault": "damaged"}})
+    full = with_sections(seen, backup={"newest": 0, "due": NOW, "fault": "damaged"})
     assert {one.slug for one in JUDGE.findings([full])} == {"flower/down", "backup/unreadable"}
     assert [one.slug for one in full_check.findings_beyond_polls(JUDGE, full)] == ["backup/unreadable"]
 
@@ -33,7 +34,7 @@ def test_an_examination_has_only_what_no_look_shows() -> None:
 def test_the_packed_program_examines_without_packages(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    full = {"pulse": {"services": {}}, "backup": {"due": NOW, "fault": "damaged"}}
+    full = {"pulse": {"services": {}}, "backup": {"newest": 0, "due": NOW, "fault": "damaged"}}
     evidence = {"schema": 2, "host": "localhost", "time": NOW, "sections": full, "faults": {}}
     # In place of the collector that looks at this machine.
     sources = pack.sources("watch.service") | {

@@ -84,10 +84,8 @@ def test_a_night_s_sleep_blames_nobody(tmp_path: Path, sent: list[str]) -> None:
     one, history = watcher(tmp_path, restart=True), QueueHistory(tmp_path / "idle.json")
     old = {WORKER: {"state": "unhealthy", "reason": "`ready` was not touched for 3600 s"}}
     for second in range(0, 8 * 3600, 3600):
-        idle = history.update({("app", "default"): Flow(NOW + second, 5, 9, 4, True)}, {}, NOW + second)[
-            "idle"
-        ]
-        one.step(look(second, answer=broker(5, 1), idle=idle))
+        changes = history.update({("app", "default"): Flow(NOW + second, 5, 9, 4, True)}, {}, NOW + second)
+        one.step(look(second, answer=broker(5, 1), queue_history=changes))
     for second in range(8 * 3600, 16 * 3600, 3600):
         one.step(look(second, old))
     assert sent == []

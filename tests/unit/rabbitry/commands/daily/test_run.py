@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import user_command
 
@@ -109,7 +110,7 @@ def test_in_containers_it_is_one_beside_the_applications(
     there = {"stack-worker-default": container("one", "exited"), "stack-beat": container("two", "running")}
     monkeypatch.setattr(docker, "client", lambda: None)
     monkeypatch.setattr(docker, "by_service", lambda *_: there)
-    monkeypatch.setattr(docker, "state", lambda one: {"environment_file": f"/etc/{one.id}.env"})
+    monkeypatch.setattr(docker, "state", lambda one: ServiceState(environment_file=f"/etc/{one.id}.env"))
     document = {**stack_document.document(), "runs_on": "compose"}
     root, argv = became(environment, document)
     image = argv.index("sha256:1")

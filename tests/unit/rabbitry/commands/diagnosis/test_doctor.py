@@ -15,6 +15,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import catalog, redis_replication
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.rabbitmq import Login
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.redis import Lock
 
 from rabbitry import report
 from rabbitry.commands.diagnosis import doctor
@@ -42,7 +44,13 @@ def evidence(**sections: Any) -> Evidence:
 
 def seen(*hosts: Evidence, unreachable: tuple[Fault, ...] = ()) -> StackEvidence:
     documents = [
-        {"schema": 2, "host": one.host, "time": one.time, "sections": one.sections, "faults": one.faults}
+        {
+            "schema": 2,
+            "host": one.host,
+            "time": one.time,
+            "sections": {"servers": {}, "logs": one.logs},
+            "faults": one.faults,
+        }
         for one in hosts
     ]
     whole = {"schema": 2, "stack": document(), "evidence": documents}
@@ -191,16 +199,16 @@ def test_a_file_that_is_no_evidence_is_refused(tmp_path: Path, text: str) -> Non
 
 def test_each_application_is_looked_at_and_what_all_share_is_told_once() -> None:
     both = Stack.from_data({**document(), "apps": [application("shop"), application("blog", db=1)]})
-    locks = [{"task": "x", "database": 1}, {"task": "y", "database": 7}]
+    locks = [Lock("x", 1, left=9, idle=9), Lock("y", 7, left=9, idle=9)]
     asked = evidence(
         app={"shop": {"main": "s"}, "blog": {"main": "b"}},
-        rabbitmq={"login": {"shop": {"code": 0}, "blog": {"code": 403}}},
+        rabbitmq={"login": {"shop": Login("shop", "shop"), "blog": Login("blog", "blog", 403)}},
         system={"flower": {"shop": 401, "blog": 200}, "clock": 1.0},
         redis={"locks": locks},
     )
 
     def own(stack: Stack, found: Evidence) -> Finding:
-        facts = [found.app["main"], found.login["code"]]
+        facts = [found.app.main, found.login.code]
         facts += [found.flower_page, len(found.locks)]
         return Finding(f"{stack.app.name} {facts}")
 
@@ -214,9 +222,9 @@ def test_each_application_is_looked_at_and_what_all_share_is_told_once() -> None
 
 def test_saved_evidence_is_its_owners_and_reads_back(tmp_path: Path) -> None:
     path = tmp_path / "e.json"
-    collect.write(seen(evidence(redis={"info": {}})), path)
+    collect.write(seen(evidence(logs={"stack-beat": ["started"]})), path)
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
-    assert collect.read(path).evidence[0].sections == {"redis": {"info": {}}}
+    assert collect.read(path).evidence[0].log("stack-beat") == ("started",)
 
 
 def test_unknown_checks_and_hosts_are_refused(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -247,7 +255,7 @@ def test_evidence_reads_like_a_host() -> None:
     assert found.last_line("redis-server", r"bad: \w+") == "bad: three"
     assert found.drift("/redis/", "tree") == found.drift() == ("is root's",)
     assert found.drift("/redis/", "file") == ()
-    assert (found.redis_details["info"], found.redis.fault, found.app["fault"]) == ({}, "no answer", "")
+    assert (found.redis_details.info, found.redis.fault, found.app.fault) == ({}, "no answer", "")
 
 
 def test_no_fix_that_doctor_prints_means_another_environment(

@@ -10,9 +10,9 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.durations import age
 
 from rabbitry.stack.model import Stack
-from rabbitry.status.health import Overview
 from rabbitry.status.services import size, tables
 from rabbitry.status.work import AppWork
+from tests.unit.shared.evidence.typed import overview_of
 from tests.unit.shared.stack.stack_document import application, document, stack
 
 STACK = stack()
@@ -74,6 +74,7 @@ def _pulse() -> dict[str, Any]:
             ],
         },
         "backend": {
+            "keys": 0,
             "versions": {"redis": "8.0.2"},
             "memory": {"used_memory": 2**20, "maxmemory": 0, "maxmemory_policy": "noeviction"},
             "persistence": {"rdb_last_bgsave_status": "ok", "rdb_changes_since_last_save": 4},
@@ -83,7 +84,7 @@ def _pulse() -> dict[str, Any]:
 
 
 def _said(pulse: dict[str, Any]) -> list[str]:
-    overview = Overview(STACK, {"localhost": pulse})
+    overview = overview_of(STACK, {"localhost": pulse})
     return [overview.sentence(one) for one in overview.findings]
 
 
@@ -137,7 +138,7 @@ def test_services_that_are_not_there_need_up() -> None:
     pulse = _pulse()
     for name in ("stack-worker-math", "stack-beat"):
         pulse["services"][name] |= {"running": False, "state": "missing", "since": 0}
-    found = Overview(STACK, {"localhost": pulse}).document()["faults"]
+    found = overview_of(STACK, {"localhost": pulse}).document()["faults"]
     assert [(one["message"], one["hint"]) for one in found] == [
         ("stack-beat is missing on localhost", "./inv up"),
         ("stack-worker-math is missing on localhost", "./inv up"),
@@ -153,7 +154,7 @@ def test_a_service_that_ends_after_each_start_is_named_while_it_runs() -> None:
 
 
 def test_a_host_that_could_not_be_asked_is_a_fault() -> None:
-    overview = Overview(STACK, {})
+    overview = overview_of(STACK, {})
     fault = overview.findings[0]
     assert (fault.wrong, fault.command) == ("host localhost gave no answer", "./inv doctor")
     assert tables(overview, 0.0)
@@ -162,8 +163,8 @@ def test_a_host_that_could_not_be_asked_is_a_fault() -> None:
 
 def test_a_silent_broker_does_not_speak_for_the_others() -> None:
     silent = {**_pulse(), "broker": {"fault": "the management API is silent"}}
-    assert "queues" in Overview(STACK, {"q1": silent, "q2": _pulse()}).broker
-    assert "fault" in Overview(STACK, {"q1": silent}).broker
+    assert overview_of(STACK, {"q1": silent, "q2": _pulse()}).broker.answered
+    assert overview_of(STACK, {"q1": silent}).broker.fault
 
 
 def test_an_application_has_the_queues_of_its_own_vhost_only() -> None:
@@ -173,7 +174,7 @@ def test_an_application_has_the_queues_of_its_own_vhost_only() -> None:
     for kind in ("queues", "consumers"):
         pulse["broker"][kind] = [{**one, "vhost": "blog"} for one in pulse["broker"][kind]]
     pulse["broker"]["delayed"] = {"shop": 0, "blog": 3}
-    overview = Overview(Stack.from_data(data), {"localhost": pulse})
+    overview = overview_of(Stack.from_data(data), {"localhost": pulse})
     assert "the vhost `shop` has no queue `default`" in [one.wrong for one in overview.findings]
     shop, blog = (AppWork(overview, app, 1000.0).queue_table().rows for app in overview.stack.apps)
     assert not shop and [row.cells[0] for row in blog] == ["(countdown)", "default", "math"]
@@ -181,7 +182,7 @@ def test_an_application_has_the_queues_of_its_own_vhost_only() -> None:
 
 
 def test_the_document_is_json_and_complete() -> None:
-    told = json.loads(json.dumps(Overview(STACK, {"localhost": _pulse()}).document()))
+    told = json.loads(json.dumps(overview_of(STACK, {"localhost": _pulse()}).document()))
     assert told["healthy"] is True
     assert [service["name"] for service in told["services"]] == NAMES
     assert told["workers"][1]["consumes"] == ["math"]
@@ -193,7 +194,7 @@ def test_the_document_is_json_and_complete() -> None:
 
 
 def test_the_tables_name_state_ports_depths_and_memory() -> None:
-    overview = Overview(STACK, {"localhost": _pulse()})
+    overview = overview_of(STACK, {"localhost": _pulse()})
     workers, services, servers = tables(overview, now=1000.0)
     assert services.rows[0].cells == (
         "localhost",
@@ -215,7 +216,7 @@ def test_the_tables_name_state_ports_depths_and_memory() -> None:
 def test_a_service_that_rests_for_dev_is_not_marked(state: str, is_marked: bool) -> None:
     pulse = _pulse()
     pulse["services"]["stack-beat"] |= {"state": state, "running": False}
-    _, services, _ = tables(Overview(STACK, {"localhost": pulse}), now=1000.0)
+    _, services, _ = tables(overview_of(STACK, {"localhost": pulse}), now=1000.0)
     assert [row.cells[1] for row in services.rows if row.is_wrong] == ["stack-beat"] * is_marked
 
 
@@ -230,7 +231,7 @@ def test_the_release_in_use_is_shown_and_a_failed_one_is_not() -> None:
     }
     uses = [{**use, "kept": True}, {**use, "release": "f" * 16, "failed": "it is ill", "kept": True}]
     pulse = {**_pulse(), "releases": {"app": {"uses": uses, "before": None}}}
-    overview = Overview(STACK, {"localhost": pulse})
+    overview = overview_of(STACK, {"localhost": pulse})
     (row,) = tables(overview, now=1000.0)[0].rows
     assert row.cells == (STACK.app.module, "localhost", "01234567", "60 s", "deploy")
     assert overview.document()["releases"]["localhost"]["app"]["uses"] == uses

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -16,6 +17,7 @@ from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.support.repository import load
+from tests.unit.shared.evidence.typed import built
 from tests.unit.shared.stack.local_environment import environment
 from tests.unit.shared.stack.stack_document import document
 
@@ -60,7 +62,9 @@ def run(
     stack = Stack.from_data(described or document())
     queues = [{"vhost": "app", "name": "math", "ready": 2, "unacknowledged": 1}]
     monkeypatch.setattr(rebuild, "current", lambda environment: stack)
-    monkeypatch.setattr(rebuild, "host_states", lambda *_: {"localhost": {"broker": {"queues": queues}}})
+    monkeypatch.setattr(
+        rebuild, "host_states", lambda *_: {"localhost": built(Status, {"broker": {"queues": queues}})}
+    )
     monkeypatch.setattr(rebuild, "prove", lambda *_: None)
     monkeypatch.setattr(playbooks, "run", site.run)
     rebuild.rebuild(site.environment, **{"yes": True} | options)

@@ -7,11 +7,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.status import Status
 
 from rabbitry.ansible import playbooks
 from rabbitry.commands.setup import destroy as verb
 from rabbitry.errors import StackError
 from rabbitry.stack.environment import Environment
+from tests.unit.shared.evidence.typed import built
 from tests.unit.shared.stack import stack_document
 
 DATA = "/var/lib/rabbitry/data"
@@ -47,7 +49,7 @@ def hosts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Hosts:
     made.environment.prepare()
     made.environment.stack.write_text(json.dumps(stack_document.document()))
     monkeypatch.setattr(playbooks, "run", made.run)
-    monkeypatch.setattr(verb, "host_states", lambda *_: {"localhost": made.state})
+    monkeypatch.setattr(verb, "host_states", lambda *_: {"localhost": built(Status, made.state)})
     return made
 
 

@@ -64,10 +64,12 @@ def application(**more: Any) -> dict[str, Any]:
     }
 
 
-def evidence(*log: str, state: str = "running", since: float = NOW - 300, **sections: Any) -> Evidence:
+def evidence(
+    *log: str, state: str = "running", since: float = NOW - 300, restarts: int = 0, **sections: Any
+) -> Evidence:
     pulse = {
         "running": state == "running", "state": state, "enabled": True, "pid": 1090, "since": since,
-        "restarts": 0, "reason": "",
+        "restarts": restarts, "reason": "",
     }  # fmt: skip
     return app_evidence(
         HOST,
@@ -233,8 +235,8 @@ def test_what_a_worker_said_before_it_ended_is_no_evidence_of_the_present() -> N
 
 
 def queue(name: str, messages: int = 3, consumers: int = 0, **more: Any) -> dict[str, Any]:
-    facts = {"vhost": STACK.app.vhost, "name": name, "messages": messages, "consumers": consumers}
-    return {**facts, "dead_letters": False, **more}
+    facts = {"vhost": STACK.app.vhost, "name": name, "ready": messages, "consumers": consumers}
+    return {**facts, "for_tasks": True, **more}
 
 
 def broker(*queues: dict[str, Any]) -> dict[str, Any]:
@@ -256,10 +258,9 @@ def test_a_queue_that_was_declared_once_and_has_messages_is_named() -> None:
     [
         queue("empty", messages=0),
         queue("read", consumers=1),
-        queue("tasks.dead", dead_letters=True),
+        queue("tasks.dead", for_tasks=False),
         queue("celery_delayed_3"),
         queue("theirs", vhost="reports"),
-        {"vhost": STACK.app.vhost, "name": "of an older file", "messages": 3},
     ],
 )
 def test_other_queues_without_a_worker_are_left_in_peace(other: dict[str, Any]) -> None:
@@ -291,8 +292,7 @@ def test_a_queue_that_a_worker_has_and_does_not_take_is_fixed_by_the_fix() -> No
 def test_a_worker_that_ends_after_each_start_is_down_while_it_runs(
     state: str, restarts: int, age: int, said: str | None
 ) -> None:
-    seen = evidence(state=state, since=NOW - age)
-    seen.services[SERVICE]["restarts"] = restarts  # type: ignore[index]
+    seen = evidence(state=state, since=NOW - age, restarts=restarts)
     found = judge("worker_down", seen)
     assert (found and found.wrong) == said
 

@@ -33,8 +33,8 @@ def test_doctor_names_them(
     number: int, code: int, said: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     queues = [
-        {"vhost": "app", "name": "tasks.dead", "messages": number},
-        {"vhost": "theirs", "name": "tasks.dead", "messages": 500},
+        {"vhost": "app", "name": "tasks.dead", "ready": number},
+        {"vhost": "theirs", "name": "tasks.dead", "ready": 500},
     ]
     evidence = [host_evidence(host.name, 0.0, {"rabbitmq": {"queues": queues}}) for host in stack().hosts]
     monkeypatch.setattr(collect, "from_hosts", lambda _: collect.StackEvidence(stack(), evidence, (), {}))

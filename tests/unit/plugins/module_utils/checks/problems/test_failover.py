@@ -11,6 +11,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import beat, redis_replication
 
 from rabbitry.stack.model import Stack
+from tests.unit.shared.evidence.quick import with_queue
 from tests.unit.shared.evidence.typed import app_evidence
 from tests.unit.shared.stack.stack_document import document
 
@@ -44,6 +45,7 @@ def stack(beats: int = 2) -> Stack:
         "sentinels": [place(number, 26379) for number in (1, 2, 3)],
     }
     known["apps"][0]["beat"] |= {"host": "s2", "others": ["s3"][: beats - 1]}
+    known["endpoints"]["amqp"]["on"] = "s1"
     return Stack.from_data(known)
 
 
@@ -70,6 +72,10 @@ def host(
                 "nodes": {"s1": MASTER, "s2": REPLICA, "s3": REPLICA} | (nodes or {}),
                 "sentinels": dict.fromkeys(NAMES, SAYS) | (sentinels or {}),
             },
+        },
+        "servers": {
+            "time": NOW,
+            "broker": with_queue("rabbitry.ticks", consumers=1),
             "ticks": [
                 {"time": NOW - age, "origin": origin} for age, origin in (healthy if ticks is None else ticks)
             ],

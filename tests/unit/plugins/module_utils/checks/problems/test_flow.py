@@ -248,9 +248,8 @@ def test_the_watchers_count_replaces_the_estimate_only_if_it_saw_the_backlog_beg
         answer=broker(99828),
         flow=behind(full_for=400, received=4000),
         queue_history={"waits": {"app": {"default": 30.0}}},
+        services={"stack-watch": {"since": NOW - watched_for}},
     )
-    watcher = {"running": True, "state": "running", "since": NOW - watched_for}
-    overview.states["localhost"]["services"]["stack-watch"] = watcher
     assert [finding.slug for finding in overview.findings] == found
 
 

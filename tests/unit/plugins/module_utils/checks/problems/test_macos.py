@@ -11,6 +11,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import macos
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import system
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.host import (
+    HomebrewLeftovers,
+    Selinux,
+)
 
 from tests.unit.shared.evidence.typed import app_evidence
 from tests.unit.shared.stack.stack_document import SECRETS, stack
@@ -30,12 +34,12 @@ def test_sudo_brew_services_is_seen_by_its_daemons_and_files(tmp_path: Path, lab
     (tmp_path / plist).touch()
     (tmp_path / plist).with_name("org.macports.redis.plist").touch()
     found = system.homebrew(prefix, tmp_path, os.getuid())
-    assert found["daemons"] == [str(tmp_path / plist)]
-    assert found["root_owned"] == [str(prefix / "Cellar/rabbitmq"), str(prefix / "var/db/redis")]
+    assert found.daemons == [str(tmp_path / plist)]
+    assert found.root_owned == [str(prefix / "Cellar/rabbitmq"), str(prefix / "var/db/redis")]
     said = macos.brew_root_owned(stack(), evidence(system={"homebrew": found}))
     assert said and plist in said.wrong and str(prefix / "var/db/redis") in said.evidence
     clean = system.homebrew(prefix, tmp_path / "other", os.getuid() + 1)
-    assert clean == {"daemons": [], "root_owned": []}
+    assert clean == HomebrewLeftovers([], [])
     assert macos.brew_root_owned(stack(), evidence(system={"homebrew": clean})) is None
     assert macos.brew_root_owned(stack(), evidence(system={"homebrew": None})) is None
 
@@ -82,9 +86,9 @@ def test_the_machine_s_evidence_is_read_from_its_files(tmp_path: Path) -> None:
         (tmp_path / name).write_text(content)
     asked = stack(flower=1)
     found = system.collect(Question(asked, SECRETS, "localhost"), tmp_path)
-    assert found["overcommit"] == "1"
-    assert [one["path"] for one in found["disks"]] == [str(tmp_path / "var/log")]
-    assert 0 < found["disks"][0]["free"] <= found["disks"][0]["total"]
-    assert found["selinux"] == {"enforcing": True, "denials": ['avc:  denied  { a } comm="celery" x']}
+    assert found.overcommit == "1"
+    assert [one["path"] for one in found.disks] == [str(tmp_path / "var/log")]
+    assert 0 < found.disks[0]["free"] <= found.disks[0]["total"]
+    assert found.selinux == Selinux(True, ['avc:  denied  { a } comm="celery" x'])
     # Nothing listens there: that is an answer too.
-    assert found["flower"] == {"app": 0}
+    assert found.flower == {"app": 0}

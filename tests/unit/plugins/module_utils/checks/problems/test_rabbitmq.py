@@ -74,13 +74,20 @@ RUNNING = [
     ),
     (
         "resource_alarm",
-        evidence(answers={"nodes": [{**SERVER, "mem_alarm": True, "mem_limit": 1_000_000}]}),
+        evidence(
+            answers={
+                "alarms": ["memory"],
+                "nodes": [{**SERVER, "alarms": ["memory"], "mem_limit": 1_000_000}],
+            }
+        ),
         "RabbitMQ has raised its memory alarm and blocks publishers: rabbit@localhost uses 150 MB of "
         "memory, its limit is 1 MB",
     ),
     (
         "resource_alarm",
-        evidence(answers={"nodes": [{**SERVER, "disk_free_alarm": True, "disk_free_limit": 9e11}]}),
+        evidence(
+            answers={"alarms": ["disk"], "nodes": [{**SERVER, "alarms": ["disk"], "disk_free_limit": 9e11}]}
+        ),
         "RabbitMQ has raised its disk alarm and blocks publishers: rabbit@localhost has 78 GB of disk "
         "left, its limit is 900 GB",
     ),
@@ -132,7 +139,7 @@ RUNNING = [
     ),
     (
         "inequivalent_arg",
-        evidence(answers={"queues": [{**ANSWERS["queues"][0], "type": "classic"}]}),
+        evidence(answers={"queues": [{**ANSWERS["queues"][0], "type": "classic"}, *ANSWERS["queues"][1:]]}),
         "the queue `default` is of type classic, but workers declare it as quorum",
     ),
     (

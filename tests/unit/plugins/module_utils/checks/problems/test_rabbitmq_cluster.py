@@ -25,13 +25,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.rabbitmq_figures import (
     queue_figures,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
 
 from rabbitry.commands.servers.nodes import choose, refuse, show
 from rabbitry.errors import StackError
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.broker_cluster import HEALTHY, NAMES, NODES, answers, queue, stack
 from tests.unit.shared.evidence.broker_evidence import UP
-from tests.unit.shared.evidence.typed import app_evidence
+from tests.unit.shared.evidence.typed import app_evidence, with_sections
 
 REFUSED = "no answer from http://q3:15672 ([Errno 111] Connection refused)"
 WAITS = "[warning] <0.434.0> Cluster minority/secondary status detected - awaiting recovery"
@@ -132,7 +133,7 @@ def test_a_node_goes_only_when_the_others_do_without_it() -> None:
 def out(evidence: Evidence, host: str) -> Evidence:
     """The evidence while a host is in maintenance."""
     servers = {"maintenance": {host: {"user": "anna", "since": 0.0}}}
-    return replace(evidence, sections={**evidence.sections, "servers": servers})
+    return with_sections(evidence, servers=servers)
 
 
 def test_a_node_in_maintenance_is_not_missed_but_any_other_is() -> None:
@@ -155,9 +156,7 @@ def test_a_drained_node_is_named_by_its_host_and_by_nodes(capsys: pytest.Capture
 
 def test_the_log_tells_of_a_drain_where_no_other_node_does() -> None:
     def closed(*log: str) -> Evidence:
-        return app_evidence(
-            "q3", 0.0, {**seen("q3", {}, [*log]).sections, "servers": {"broker": {"fault": REFUSED}}}
-        )
+        return with_sections(seen("q3", {}, [*log]), servers={"broker": {"fault": REFUSED}})
 
     drain = "Node is ready to be shut down for maintenance or upgrade"
     assert drained(stack(), closed(drain, "closing AMQP connection"))
@@ -167,7 +166,7 @@ def test_the_log_tells_of_a_drain_where_no_other_node_does() -> None:
 def classic(name: str, **more: Any) -> dict[str, Any]:
     """The figures of a classic queue on the third node, from the API's entry."""
     entry = {"name": name, "vhost": "app", "type": "classic", "node": NODES[2], "state": "running", **more}
-    return {**entry, **queue_figures(entry, Counter()), "dead_letters": False}
+    return as_data(queue_figures(entry, Counter()))
 
 
 def with_classic_queues() -> Stack:

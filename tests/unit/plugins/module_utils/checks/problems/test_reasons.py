@@ -14,7 +14,6 @@ from rabbitry.commands.diagnosis import doctor, status
 from rabbitry.doctor.collect import StackEvidence
 from rabbitry.stack.model import Stack
 from rabbitry.status import terminal
-from rabbitry.status.health import Overview
 from tests.unit.shared.evidence import broker_evidence
 from tests.unit.shared.evidence.quick import (
     BEAT,
@@ -29,7 +28,7 @@ from tests.unit.shared.evidence.quick import (
 )
 from tests.unit.shared.evidence.services import evidence
 from tests.unit.shared.evidence.task_record import entry, work
-from tests.unit.shared.evidence.typed import app_evidence, host_evidence
+from tests.unit.shared.evidence.typed import app_evidence, host_evidence, overview_of
 from tests.unit.shared.stack.stack_document import document, stack
 
 ERROR = f"{broker_evidence.STAMP} [error] <0.217.0>"
@@ -65,7 +64,7 @@ def with_app(drift=(), **facts):
     [work(fault="FieldError: x"), work({}, [replace(entry(), next_run=None, fault="FieldError: x")])],
 )
 def test_a_schedule_that_rabbitry_cannot_read_is_not_checked_and_no_fault(record, capsys):
-    overview = Overview(stack(), {"localhost": quick(work=record)})
+    overview = overview_of(stack(), {"localhost": quick(work=record)})
     assert status.faults_of(overview) == [] and overview.document()["healthy"]
     (sentence,) = overview.document()["not_checked"]
     assert sentence.endswith("could not be checked: FieldError: x")

@@ -13,6 +13,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems imp
     redis,
     redis_replication,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.redis import _figures
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
 
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.typed import app_evidence
@@ -42,7 +44,8 @@ def host(
 ) -> Evidence:
     """Evidence of a host with Redis; `drift` is (kind, name, why), `more` stands in Redis' section."""
     found = [{"kind": kind, "name": name, "why": why} for kind, name, why in drift]
-    answer = {"info": INFO | (info or {}), "settings": SETTINGS | (settings or {}), **more}
+    told = INFO | (info or {})
+    answer = {**as_data(_figures(told)), "info": told, "settings": SETTINGS | (settings or {}), **more}
     if not state["running"] and "fault" not in more:
         answer = {"fault": "no answer from 127.0.0.1:6379 ([Errno 111] Connection refused)", "code": ""}
     sections: dict[str, Any] = {
@@ -102,9 +105,9 @@ SIGN = "`/etc/redis/redis.conf` makes Redis write to `/etc/crontab` instead of `
         (host(info={"maxmemory": "1048576", "maxmemory_policy": "noeviction"}), "out_of_memory",
          "uses 2.0 MiB, and `redis_max_memory` allows 1.0 MiB"),
         (host(info={"maxmemory": "4194304", "maxmemory_policy": "noeviction"}), "", ""),
-        (host(settings={"maxmemory-policy": "allkeys-lru"}, drift=(("settings", "x", "set by hand"),)),
+        (host(info={"maxmemory_policy": "allkeys-lru"}, drift=(("settings", "x", "set by hand"),)),
          "eviction", "`allkeys-lru`"),
-        (host(settings={"maxmemory-policy": "allkeys-lru"}), "", ""),
+        (host(info={"maxmemory_policy": "allkeys-lru"}), "", ""),
         (host(master="db:6379"), "read_only_replica", "replica of db:6379"),
         (host(open=True), "password_missing", "without a password"),
         (host(fault="answers `WRONGPASS …`", code="WRONGPASS"), "auth", "127.0.0.1:6379"),
@@ -176,12 +179,12 @@ def test_a_directory_that_keeps_redis_from_starting() -> None:
     (0, "redis-server.service", False), (100, "another.service", False),
 ])  # fmt: skip
 def test_few_open_files_of_our_own_servers(files: int, unit: str, told: bool) -> None:
-    process = {"name": "redis-server", "service": "", "unit": unit, "files": files}
+    process = {"pid": 1048, "name": "redis-server", "service": "", "unit": unit, "files": files}
     assert ("fd_limit" in named(host(processes=(process,)))) is told
 
 
 LOCK = {"task": "shop.bill", "database": 1, "left": 3540, "idle": 60}
-BUSY, IDLE = [{"name": "default", "messages": 1}], [{"name": "default", "messages": 0}]
+BUSY, IDLE = [{"name": "default", "ready": 1}], [{"name": "default", "ready": 0}]
 
 
 @pytest.mark.parametrize(
@@ -192,8 +195,8 @@ BUSY, IDLE = [{"name": "default", "messages": 1}], [{"name": "default", "message
         (LOCK | {"idle": 3}, IDLE, True, ""),  # the numbers of the queues may be older
         (LOCK | {"idle": None}, IDLE, True, ""),
         (LOCK, BUSY, True, ""),
-        (LOCK, [{"name": "tasks.dead", "messages": 1}], True, "3540 s more"),
-        (LOCK, [{"name": "celery_delayed_4", "messages": 1}], True, ""),
+        (LOCK, [{"name": "tasks.dead", "ready": 1}], True, "3540 s more"),
+        (LOCK, [{"name": "celery_delayed_4", "ready": 1}], True, ""),
         (LOCK, None, True, ""),  # the broker is on another host, or silent
         (LOCK | {"left": -1}, BUSY, True, ""),
         (LOCK | {"left": -1}, IDLE, True, "for ever"),

@@ -45,5 +45,5 @@ def test_a_repeating_task_is_named_until_it_has_rested():
 
 
 def test_a_lost_task_is_named_also_where_the_broker_gives_no_figures():
-    evidence = look(work={"app": {"unfinished": {"lost": [LOST]}}}).evidence.with_status({"broker": None})
+    evidence = look(work={"app": {"unfinished": {"lost": [LOST]}}}, broker=None).evidence
     assert not evidence.speaks_for(stack()) and task_lost(stack(), evidence)

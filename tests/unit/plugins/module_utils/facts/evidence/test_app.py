@@ -11,6 +11,10 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import app
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import facts
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.fact_types import (
+    AppFacts,
+    UrlVariable,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import environment_file
 from celery import Celery
@@ -47,37 +51,32 @@ def ask(directory: Path, source: str, name: str = "shop", **environment: str) ->
 
 def test_an_application_tells_what_it_uses_without_a_password(tmp_path: Path) -> None:
     told = ask(tmp_path, SOURCE)
-    assert told["error"] == "" and told["main"] == "shop" and told["shadows"] == []
-    assert told["broker"] == "amqp://app:**@127.0.0.1:1/app"
-    assert told["backend"] == "redis://:**@127.0.0.1:1/0"
-    assert told["tasks"] == ["shop.pay"]
-    assert told["schedule"] == {"nightly": "shop.gone"}
-    assert told["sends_to"] == ["urgent"]
-    assert [(one["task"], one["queue"]) for one in told["project"]["unknown"]] == [("shop.gone", "slow")]
-    assert "Connection refused" in told["broker_error"]
-    assert "Connection refused" in told["backend_error"]
-    assert "nodes" not in told
+    assert told.error == "" and told.main == "shop" and told.shadows == []
+    assert told.broker == "amqp://app:**@127.0.0.1:1/app"
+    assert told.backend == "redis://:**@127.0.0.1:1/0"
+    assert told.tasks == ["shop.pay"]
+    assert told.schedule == {"nightly": "shop.gone"}
+    assert told.sends_to == ["urgent"]
+    assert [(one["task"], one["queue"]) for one in told.project.unknown] == [("shop.gone", "slow")]
+    assert "Connection refused" in told.broker_error
+    assert "Connection refused" in told.backend_error
+    assert told.nodes is None
     assert "pa%23ss" not in str(told) and "pa#ss" not in str(told)
 
 
 def test_characters_that_end_a_password_are_told(tmp_path: Path) -> None:
     told = ask(tmp_path, SOURCE, CELERY_BROKER_URL="amqp://app:p/a#ss@127.0.0.1:1/app")
-    assert told["variables"]["CELERY_BROKER_URL"] == {
-        "url": "amqp://app:**@127.0.0.1:1/app",
-        "unquoted": ["#", "/"],
-    }
+    assert told.variables["CELERY_BROKER_URL"] == UrlVariable("amqp://app:**@127.0.0.1:1/app", ["#", "/"])
     several = "amqp://app:pw@q1:1/app;amqp://app:pw@q2:1/app"
-    assert (
-        ask(tmp_path, SOURCE, CELERY_BROKER_URL=several)["variables"]["CELERY_BROKER_URL"]["unquoted"] == []
-    )
-    assert "'p'" not in told["error"]
-    assert told["variables"]["CELERY_RESULT_BACKEND"] == {"url": "", "unquoted": []}
+    assert ask(tmp_path, SOURCE, CELERY_BROKER_URL=several).variables["CELERY_BROKER_URL"].unquoted == []
+    assert "'p'" not in told.error
+    assert told.variables["CELERY_RESULT_BACKEND"] == UrlVariable("", [])
 
 
 def test_the_urls_of_a_cluster_are_no_characters_of_a_password(tmp_path: Path) -> None:
     nodes = "amqp://app:pa%23ss@one:1/app;amqp://app:pa%23ss@two:1/app"
     told = ask(tmp_path, SOURCE, CELERY_BROKER_URL=nodes)
-    assert told["variables"]["CELERY_BROKER_URL"]["unquoted"] == []
+    assert told.variables["CELERY_BROKER_URL"].unquoted == []
     assert "pa%23ss" not in str(told)
 
 
@@ -90,35 +89,35 @@ def test_the_urls_of_a_cluster_are_no_characters_of_a_password(tmp_path: Path) -
     ],
 )
 def test_why_an_application_cannot_be_imported_is_told(tmp_path: Path, source: str, error: str) -> None:
-    assert error in ask(tmp_path, source)["error"]
+    assert error in ask(tmp_path, source).error
 
 
 def test_a_file_that_hides_a_package_is_told(tmp_path: Path) -> None:
     told = ask(tmp_path, "", name="celery")
-    assert told["shadows"] == [str(tmp_path / "celery.py")]
-    assert told["error"]
+    assert told.shadows == [str(tmp_path / "celery.py")]
+    assert told.error
 
 
 def test_mixed_names_of_settings_are_told(tmp_path: Path) -> None:
     settings = "app.conf.update(CELERYD_CONCURRENCY=2, task_acks_late=True)\n"
     source = f"from celery import Celery\napp = Celery('shop')\n{settings}"
     told = ask(tmp_path, source)
-    assert "Cannot mix new" in told["error"]
-    assert told["mixed"] == ["`CELERYD_CONCURRENCY` (shop.py:3) is `worker_concurrency`"]
+    assert "Cannot mix new" in told.error
+    assert told.mixed == ["`CELERYD_CONCURRENCY` (shop.py:3) is `worker_concurrency`"]
 
 
 def test_settings_without_effect_are_told(tmp_path: Path) -> None:
     config = (
         "app.config_from_object(type('Conf', (), dict(result_expires=5, CELERY_TASK_RESULT_EXPIRES=6)))\n"
     )
-    assert ask(tmp_path, SOURCE)["ignored"] == []
-    (said,) = ask(tmp_path, SOURCE + config)["ignored"]
+    assert ask(tmp_path, SOURCE).ignored == []
+    (said,) = ask(tmp_path, SOURCE + config).ignored
     assert "`CELERY_TASK_RESULT_EXPIRES` (shop.py:10) of `shop` has no effect" in said
 
 
 def test_silence_is_a_fault() -> None:
-    assert app.read("", "no such\nlast word\n") == {"fault": "last word"}
-    assert app.read("", "") == {"fault": "the application printed nothing"}
+    assert app.read("", "no such\nlast word\n") == AppFacts(fault="last word")
+    assert app.read("", "") == AppFacts(fault="the application printed nothing")
 
 
 def test_a_host_without_its_python_says_so(tmp_path: Path) -> None:
@@ -126,7 +125,7 @@ def test_a_host_without_its_python_says_so(tmp_path: Path) -> None:
     stack["apps"][0]["home"] = str(tmp_path)
     name = next(one["name"] for one in stack["hosts"] if any("stack-" in s["name"] for s in one["services"]))
     assert app.collect(Question(Stack.from_data(stack), SECRETS, name)) == {
-        "app": {"fault": f"`{tmp_path}/venv/bin/python` is not there"}
+        "app": AppFacts(fault=f"`{tmp_path}/venv/bin/python` is not there")
     }
 
 
@@ -159,7 +158,7 @@ def test_the_application_s_own_secrets_are_known(tmp_path: Path, monkeypatch: py
 
 def test_a_failure_of_our_own_reading_is_no_failed_import(tmp_path: Path) -> None:
     told = ask(tmp_path, SOURCE + "app.conf.beat_schedule = {'a': 'no mapping'}\n")
-    assert told["error"] == "" and "AttributeError" in told["unread"]
+    assert told.error == "" and "AttributeError" in told.unread
 
 
 @pytest.mark.parametrize(("pool", "count"), [({"max-concurrency": 2}, 1), ({"processes": [7]}, 0)])
@@ -173,6 +172,6 @@ def test_a_task_beyond_its_limit_is_told_where_the_pool_does_not_end_it(pool, co
     running = [{"name": name, "id": "7", "time_start": 1.0} for name in ("limited", "unlimited")]
     answers = {"scheduled": [], "active": running, "stats": {"pool": pool}}
     monkeypatch.setattr(facts, "replies", lambda _, __, command, *___: {"io@web1": answers[command]})
-    found = {}
+    found = facts.PrintedFacts()
     facts.add_work(found, celery, None, ["io"])
-    assert [(task["task"], task["limit"]) for task in found["overdue"]] == [("limited", 5)] * count
+    assert [(task.task, task.limit) for task in found.overdue] == [("limited", 5)] * count

@@ -62,8 +62,8 @@ def test_a_file_that_no_release_has_needs_a_build(served, tmp_path, answer, is_m
     url, answers = served
     answers[STYLE] = answer
     found = attempts.request_assets(url, ["shop.example"], Service(name="web", working_dir=str(tmp_path)))
-    assert ("/static/css/site.css, which the release does not have" in found["fault"]) == is_missing
-    assert found.get("command") == (assets.BUILD if is_missing else None)
+    assert ("/static/css/site.css, which the release does not have" in found.fault) == is_missing
+    assert found.command == (assets.BUILD if is_missing else "")
 
 
 @pytest.mark.parametrize("has_proxy", [False, True])
@@ -72,8 +72,8 @@ def test_a_file_of_the_release_needs_a_proxy(served, tmp_path, monkeypatch, has_
     (tmp_path / "collected/css/site.css").touch()
     monkeypatch.setattr(assets.ports, "listeners", lambda: [{"port": 443 if has_proxy else 22}])
     found = attempts.request_assets(served[0], [""], Service(name="web", working_dir=str(tmp_path)))
-    assert bool(found["fault"]) != has_proxy
-    assert has_proxy or f"serve {tmp_path}/collected " in found["command"]
+    assert bool(found.fault) != has_proxy
+    assert has_proxy or f"serve {tmp_path}/collected " in found.command
 
 
 @pytest.mark.parametrize("settings", ["", "shop.settings"])
@@ -84,5 +84,5 @@ def test_a_failing_page_of_django_gets_the_command_that_shows_its_error(served, 
     found = attempts.request(
         url, ["shop.example"], service=Service(name="web", environment_file=f"{tmp_path}/env")
     )
-    words = shlex.split(found.get("command", ""), comments=True)
+    words = shlex.split(found.command, comments=True)
     assert any('get("/", HTTP_HOST="shop.example"' in word for word in words) == bool(settings)

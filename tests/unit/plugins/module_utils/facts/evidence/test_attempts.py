@@ -12,6 +12,7 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import attempts
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.model import (
     BROKER,
     Endpoint,
@@ -64,9 +65,9 @@ def test_the_answer_of_a_managed_broker(answer, fault, is_sure):
         ends = Endpoints(end if answer.startswith(AMQP) else None, None, end)
         own = replace(stack(), endpoints=ends, brokers=(), managed=(BROKER,))
         found = attempts.send(Question(own, SECRETS, "localhost"))
-    assert fault in found["fault"] and (bool(found["fault"]), found["is_sure"]) == (bool(fault), is_sure)
+    assert fault in found.fault and (bool(found.fault), found.is_sure) == (bool(fault), is_sure)
     if fault == "READONLY":
-        assert found["command"].startswith(f"redis-cli -h 127.0.0.1 -p {port} --askpass ROLE")
+        assert found.command.startswith(f"redis-cli -h 127.0.0.1 -p {port} --askpass ROLE")
 
 
 @pytest.mark.parametrize(("code", "fault"), [(403, "no"), (406, "")])
@@ -78,7 +79,7 @@ def test_the_account_must_be_allowed_to_declare_its_queue(monkeypatch, code, fau
     with answering(AMQP.replace(frame(20, 11), refusal + frame(20, 11)) + frame(90, 31)) as port:
         end = Endpoint("127.0.0.1", port, "localhost")
         own = replace(stack(), endpoints=Endpoints(end, end, end), brokers=())
-        assert attempts.send(Question(own, SECRETS, "localhost"))["fault"] == fault
+        assert attempts.send(Question(own, SECRETS, "localhost")).fault == fault
 
 
 @pytest.mark.parametrize(
@@ -99,7 +100,7 @@ def test_only_a_known_web_program_gets_a_request(monkeypatch, name, command, hea
     monkeypatch.setattr(attempts, "request", lambda *_, **__: attempts.DONE)
     app = replace(stack().app, programs=(Program(name, "program", "localhost", 8000),))
     question = Question(replace(stack(), apps=(app,)), SECRETS, "localhost")
-    found = attempts.collect(question, {"program": {"running": True, "since": 0}}, sends=False)
+    found = attempts.collect(question, {"program": ServiceState(running=True)}, sends=False)
     assert bool(found) == is_requested
 
 
@@ -109,7 +110,7 @@ def test_only_a_known_web_program_gets_a_request(monkeypatch, name, command, hea
 )
 def test_a_server_error_or_no_http_is_a_fault_of_a_page(line, fails):
     with answering(f"{line}\r\nContent-Length: 0\r\n\r\n".encode()) as port:
-        assert bool(attempts.request(f"http://127.0.0.1:{port}/", [""])["fault"]) == fails
+        assert bool(attempts.request(f"http://127.0.0.1:{port}/", [""]).fault) == fails
 
 
 @pytest.mark.parametrize("must_answer", [True, False])
@@ -117,4 +118,4 @@ def test_silence_is_a_fault_only_after_the_start(monkeypatch, must_answer):
     monkeypatch.setattr(attempts, "SECONDS", 0.01)
     with answering(b"") as port:
         found = attempts.request(f"http://127.0.0.1:{port}/", [""], is_settled=must_answer)
-    assert "does not answer" in found["fault"] and found["is_sure"] == must_answer
+    assert "does not answer" in found.fault and found.is_sure == must_answer

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import collect, logs, status
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import ServiceState
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import control, log_lines, supervisor
 
 from tests.unit.shared.stack.stack_document import SECRETS, stack
@@ -34,7 +35,7 @@ def test_a_section_that_fails_or_hangs_is_told_and_the_others_stay(
         never.wait(30)
 
     found = collect.collect(
-        question, {"good": lambda _: {"good": {"a": SECRETS["redis"]}}, "bad": broken, "slow": hangs}
+        question, {"good": lambda _: {"a": SECRETS["redis"]}, "bad": broken, "slow": hangs}
     )
     never.set()
     assert found["sections"] == {"good": {"a": "***"}}
@@ -49,23 +50,19 @@ def test_names_that_checks_compare_stay_beside_an_equal_password(question: Quest
     known = Question(question.stack, secrets, question.host)
     broker = {"vhosts": [{"name": "math"}], "users": [], "queues": [{"name": "billing"}]}
     log = ["Connected to amqp://app:**@h:5672/math", "no route to billing", "redis://:billing@h/0"]
-    found = collect.collect(
-        known, {"rabbitmq": lambda _: {"rabbitmq": broker}, "logs": lambda _: {"logs": log}}
-    )
-    assert found["sections"] == {"rabbitmq": broker, "logs": [*log[:2], "redis://:***@h/0"]}
+    found = collect.collect(known, {"rabbitmq": lambda _: broker, "logs": lambda _: {"worker": log}})
+    assert found["sections"] == {"rabbitmq": broker, "logs": {"worker": [*log[:2], "redis://:***@h/0"]}}
 
 
 def test_a_password_that_equals_a_default_of_the_model_is_masked(question: Question) -> None:
     known = Question(question.stack, {**SECRETS, "app": "unacked_index"}, question.host)
-    found = collect.collect(known, {"logs": lambda _: {"logs": ["with unacked_index"]}})
-    assert found["sections"] == {"logs": ["with ***"]}
+    found = collect.collect(known, {"logs": lambda _: {"worker": ["with unacked_index"]}})
+    assert found["sections"] == {"logs": {"worker": ["with ***"]}}
 
 
 def test_sections_are_collected_side_by_side(question: Question) -> None:
     meeting = threading.Barrier(2, timeout=10)
-    found = collect.collect(
-        question, {name: lambda _, name=name: {name: meeting.wait() >= 0} for name in ("one", "two")}
-    )
+    found = collect.collect(question, {name: lambda _: meeting.wait() >= 0 for name in ("one", "two")})
     assert found["sections"] == {"one": True, "two": True}
 
 
@@ -126,13 +123,13 @@ def test_a_unit_that_is_just_tried_again_is_looked_at_once_more(
         seen.append(names)
         trying = len(seen) <= instants
         state, reason = ("starting", "") if trying else ("crashing", "exit status 1")
-        return {"stack-flower": {"state": state, "reason": reason, "restarts": 3}}
+        return {"stack-flower": ServiceState(state=state, reason=reason, restarts=3)}
 
     monkeypatch.setattr(status, "services", services)
     monkeypatch.setattr(collect, "PAUSE", 0)
-    found = collect.ON_HOSTS["pulse"](question)["pulse"]
+    found = collect.ON_HOSTS["pulse"](question)
     assert len(seen) == looks
-    assert found["services"]["stack-flower"]["reason"] == ("exit status 1" if instants < 9 else "")
+    assert found.services["stack-flower"].reason == ("exit status 1" if instants < 9 else "")
 
 
 def test_what_is_printed_for_each_task_and_connection_hides_no_problem() -> None:

@@ -7,11 +7,12 @@ from types import SimpleNamespace
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import rabbitmq
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import BrokerAnswer
 
 from rabbitry.stack.model import Stack
 from tests.unit.shared.stack import cluster_document
 
-CLOSED = {"fault": "the management API refuses connections at q1:15672"}
+CLOSED = BrokerAnswer(fault="the management API refuses connections at q1:15672")
 STACK = Stack.from_data(cluster_document.document(("q1", "q2")))
 
 

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.rabbitmq_objects import (
     messages_dropped,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import dropped_messages
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure.log_times import time_of
 
+from tests.unit.shared.evidence.typed import status_evidence
 from tests.unit.shared.stack.stack_document import stack
 
 LINE = (
@@ -27,7 +27,7 @@ def findings(tmp_path, *lines, later=180):
     return [
         one.wrong
         for one in messages_dropped(
-            stack(), Evidence.from_status({"host": "web1", "services": {}, "dropped": dropped, "time": now})
+            stack(), status_evidence({"host": "web1", "services": {}, "dropped": dropped, "time": now})
         )
     ]
 

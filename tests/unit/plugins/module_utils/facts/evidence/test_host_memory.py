@@ -5,10 +5,13 @@ from __future__ import annotations
 import json
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import host_memory
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.host import Kill
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import ServiceState
+from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
 
+from tests.unit.shared.evidence.typed import built, status_evidence
 from tests.unit.shared.stack.stack_document import stack
 
 MIB, NOW = 2**20, 1_800_000_000.0
@@ -54,12 +57,12 @@ def collected(root, files):
     for name, text in files.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)
-    return host_memory.collect({REDIS: RUNNING}, root)
+    return as_data(host_memory.collect({REDIS: built(ServiceState, RUNNING)}, root))
 
 
 def findings(memory, redis=RUNNING):
     status = {"host": "localhost", "time": NOW, "services": {REDIS: redis}, "memory": memory}
-    found = judge_of(stack()).findings([Evidence.from_status(status)])
+    found = judge_of(stack()).findings([status_evidence(status)])
     return {finding.slug: finding for finding in found}
 
 
@@ -125,7 +128,7 @@ def test_a_sigkill_counts_only_where_systemd_cannot_know_of_the_kernels_kills(te
     ]
     text = "\n".join(json.dumps(entry | {"__REALTIME_TIMESTAMP": "5000000"}) for entry in entries)
     assert [*host_memory.in_journal(text, {"redis.service": REDIS}, tells=tells)] == [
-        {"service": REDIS, "time": 5.0, "is_sure": is_sure} for is_sure in are_sure
+        Kill(REDIS, 5.0, is_sure) for is_sure in are_sure
     ]
 
 

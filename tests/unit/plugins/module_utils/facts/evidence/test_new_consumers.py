@@ -9,6 +9,11 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import rabbitmq_figures
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.amqp import REFUSED, AmqpError
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import (
+    BrokerAnswer,
+    Consumer,
+    Queue,
+)
 
 from rabbitry.stack.model import Stack
 from tests.unit.shared.stack import cluster_document
@@ -30,14 +35,12 @@ def ask(monkeypatch, listed, counted):
             raise counted
         return nullcontext(SimpleNamespace(count={"math": counted}.get))
 
-    answer = {
-        "queues": [{"vhost": "v", "name": "math", "consumers": listed}],
-        "consumers": [{"vhost": "v", "queue": "math", "peer": 40001}] * listed,
-    }
+    queue, consumer = Queue("v", "math", consumers=listed), Consumer("v", "math", 40001)
+    answer = BrokerAnswer(queues=[queue], consumers=[consumer] * listed)
     monkeypatch.setattr(rabbitmq_figures, "by_api", lambda *_: answer)
     monkeypatch.setattr(rabbitmq_figures, "Connection", connect)
     found = rabbitmq_figures.broker_at(STACK.brokers[1].management, Question(STACK, {"monitor": "x"}, "q2"))
-    return found["queues"][0]["consumers"], [one["peer"] for one in found["consumers"]], asked
+    return found.queues[0].consumers, [one.peer for one in found.consumers], asked
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ def test_a_program_text_that_mentions_celery_is_not_a_worker(tmp_path: Path) -> 
     process(tmp_path, 7, "python", ["/venv/bin/python", "/venv/bin/celery", "-A", "shop", "worker"])
     process(tmp_path, 8, "python", ["/venv/bin/python", "-c", "import sys\nimport celery\n", "shop"])
     found = processes.collect(Question(stack(), {}, "localhost"), tmp_path / "proc")
-    assert [one["pid"] for one in found] == [7]
+    assert [one.pid for one in found] == [7]
 
 
 def test_on_a_mac_a_process_belongs_to_the_job_that_it_descends_from(
@@ -32,4 +32,4 @@ def test_on_a_mac_a_process_belongs_to_the_job_that_it_descends_from(
     monkeypatch.setattr(host, "by_ps", lambda: table)
     monkeypatch.setattr(supervisor, "states", lambda *_: {"worker": {"pid": 900007}, "beat": {"pid": 0}})
     found = processes.collect(Question(stack(), {}, "localhost"), tmp_path)
-    assert [one["service"] for one in found] == ["worker", "worker", ""]
+    assert [one.service for one in found] == ["worker", "worker", ""]

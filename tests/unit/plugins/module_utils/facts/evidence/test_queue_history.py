@@ -13,6 +13,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.queu
     QueueHistory,
     read,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.work import QueueChanges
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import Queue
 
 from rabbitry.stack.model import Stack
 from tests.unit.shared.stack.stack_document import SECRETS, document
@@ -26,8 +28,8 @@ def waited(tmp_path, looks, every=15):
     for number, look in enumerate(looks):
         now = 1000.0 + every * number
         found = history.update({PLACE: Flow(now, *look)} if look else {}, {}, now)
-    assert read(now, tmp_path / "waiting.json").get("waits", {}) == found["waits"]
-    return found["waits"].get("app", {}).get("default", 0)
+    assert read(now, tmp_path / "waiting.json").waits == found.waits
+    return found.waits.get("app", {}).get("default", 0)
 
 
 @pytest.mark.parametrize(
@@ -53,16 +55,9 @@ def test_a_search_is_no_work_done(tmp_path, held):
         ready, counters = 100 - unacknowledged, {"publish": 100, "deliver_get": delivered}
         answer = {"messages_ready": ready, "message_stats": counters}
         api = SimpleNamespace(statistics=lambda *_, answer=answer: answer, close=list)
-        queue = {
-            "vhost": "app",
-            "name": "default",
-            "type": "",
-            "consumers": 1,
-            "ready": ready,
-            "unacknowledged": unacknowledged,
-        }
+        queue = Queue("app", "default", ready=ready, unacknowledged=unacknowledged, consumers=1)
         found = history.collect(question, [queue], api, 15.0 * look)
-    assert found["waits"] == {"app": {"default": 45}}
+    assert found.waits == {"app": {"default": 45}}
 
 
 def test_the_time_that_a_host_sleeps_is_no_waiting(tmp_path):
@@ -72,9 +67,9 @@ def test_the_time_that_a_host_sleeps_is_no_waiting(tmp_path):
 def test_dead_letters_are_new_for_ten_minutes_or_until_they_are_gone(tmp_path):
     history = QueueHistory(tmp_path / "waiting.json")
     counts = {0: 500, 100: 500, 200: 503, 650: 503, 710: 503, 720: 504, 730: 0, 740: 2, 9000: 3}
-    new = [history.update({}, {"app": n}, now)["new_dead_letters"].get("app", 0) for now, n in counts.items()]
+    new = [history.update({}, {"app": n}, now).new_dead_letters.get("app", 0) for now, n in counts.items()]
     assert new == [0, 0, 3, 3, 0, 1, 0, 2, 1]
-    assert read(9500, tmp_path / "waiting.json") == {}, "the watcher has stopped"
+    assert read(9500, tmp_path / "waiting.json") == QueueChanges(), "the watcher has stopped"
 
 
 class Lists(dict):
@@ -104,11 +99,11 @@ def test_redis_as_the_broker(tmp_path, monkeypatch):
     plan["endpoints"]["amqp"], plan["apps"][0]["broker_db"] = None, 15
     monkeypatch.setattr(redis, "master", lambda question: lists)
     history, waits = QueueHistory(tmp_path / "waiting.json"), []
-    queue = {"vhost": "app", "name": "default", "type": "", "ready": 30, "unacknowledged": 0}
+    queue = Queue("app", "default", ready=30)
     for look, arrived in enumerate([30, 10, 10, 10, 10, 500]):
         lists["default"] = [*itertools.islice(numbers, arrived), *lists.get("default", [])][:30]
         found = history.collect(
             Question(Stack.from_data(plan), SECRETS, "localhost"), [queue], None, 15.0 * look
         )
-        waits.append(found["waits"].get("app", {}).get("default", 0))
+        waits.append(found.waits.get("app", {}).get("default", 0))
     assert waits == [0, 15, 30, 30, 30, 0]

@@ -19,6 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence impo
     rabbitmq_figures,
     rabbitmq_files,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.rabbitmq import Login
 
 
 def frame(method: tuple[int, int], arguments: bytes = b"") -> bytes:
@@ -59,7 +60,7 @@ def broker(*answers: bytes) -> Iterator[tuple[int, list[bytes]]]:
 def test_a_login_goes_through_to_the_virtual_host() -> None:
     with broker(START, TUNE, b"", frame((10, 41), b"\0"), frame((10, 51))) as (port, heard):
         said = rabbitmq.login("127.0.0.1", port, "app", "pw", "app")
-    assert said == {"username": "app", "vhost": "app", "code": 0, "text": ""}
+    assert said == Login("app", "app", code=0)
     assert heard[0] == b"AMQP\0\0\x09\x01"
     assert b"\0app\0pw" in heard[1]
 
@@ -84,13 +85,13 @@ def test_a_login_goes_through_to_the_virtual_host() -> None:
 def test_a_refusal_is_told_as_the_broker_says_it(answers: tuple[bytes, ...], code: int, text: str) -> None:
     with broker(*answers) as (port, _):
         said = rabbitmq.login("127.0.0.1", port, "app", "pw", "app")
-    assert (said["code"], said["text"]) == (code, text)
+    assert (said.code, said.text) == (code, text)
 
 
 def test_a_broker_that_does_not_listen_is_told() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-    assert rabbitmq.login("127.0.0.1", port, "app", "pw", "app")["code"] == -1
+    assert rabbitmq.login("127.0.0.1", port, "app", "pw", "app").code == -1
 
 
 @pytest.mark.as_linux
@@ -108,18 +109,18 @@ def test_what_a_start_reads_is_collected_without_passwords(tmp_path: Path) -> No
     mark.touch()
     os.utime(mark, (1000, 1000))
     found = rabbitmq_files.collect(tmp_path)
-    assert found["name"] == "rabbit@localhost"
-    assert found["resolves"]["here"]
-    assert found["data"] == {"rabbit@localhost": 1000.0}
-    assert found["settings"] == {"consumer_timeout": "1000"}
-    assert found["plugins"] == ["rabbitmq_management", "rabbitmq_mqtt"]
-    assert found["cookie"]["there"] is False
+    assert found.name == "rabbit@localhost"
+    assert found.resolves.here
+    assert found.data == {"rabbit@localhost": 1000.0}
+    assert found.settings == {"consumer_timeout": "1000"}
+    assert found.plugins == ["rabbitmq_management", "rabbitmq_mqtt"]
+    assert found.cookie.there is False
 
 
 def test_a_node_without_files_is_called_after_the_host(tmp_path: Path) -> None:
     found = rabbitmq_files.collect(tmp_path)
-    assert found["name"] == f"rabbit@{socket.gethostname().partition('.')[0]}"
-    assert (found["data"], found["plugins"]) == ({}, None)
+    assert found.name == f"rabbit@{socket.gethostname().partition('.')[0]}"
+    assert (found.data, found.plugins) == ({}, None)
 
 
 class Node(socketserver.StreamRequestHandler):
@@ -151,22 +152,22 @@ def test_the_cookie_is_that_of_the_running_node_or_not(tmp_path: Path, content: 
         thread.start()
         found = rabbitmq_files.cookie(path, "rabbit@localhost", ("127.0.0.1", server.server_address[1]))
         thread.join()
-    assert found["running"] is same
-    assert (found["there"], found["mode"]) == (True, "0400")
+    assert found.running is same
+    assert (found.there, found.mode) == (True, "0400")
     assert content.strip() not in str(found)
 
 
 def test_nothing_is_known_of_the_cookie_of_a_node_that_is_down(tmp_path: Path) -> None:
     path = tmp_path / ".erlang.cookie"
     path.write_text("SECRET")
-    assert rabbitmq_files.cookie(path, "rabbit@localhost", ("127.0.0.1", 1))["running"] is None
+    assert rabbitmq_files.cookie(path, "rabbit@localhost", ("127.0.0.1", 1)).running is None
 
 
 @pytest.mark.parametrize(
     ("host", "here"), [("127.0.0.1", True), ("192.0.2.1", False), ("no such host.invalid", False)]
 )
 def test_a_host_is_this_machine_or_not(host: str, here: bool) -> None:
-    assert rabbitmq_files.resolution(host)["here"] is here
+    assert rabbitmq_files.resolution(host).here is here
 
 
 class Api:

@@ -5,10 +5,13 @@ from __future__ import annotations
 from typing import Any, ClassVar, Self
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks import old_files
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.servers import RedisState
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import redis
-from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Depth, Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.redis import (
+    Lock,
+    RedisDetails,
+    RedisMemory,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.client import NotReady, Refused
 
 from rabbitry.stack.model import Stack
@@ -76,39 +79,37 @@ def server(monkeypatch: pytest.MonkeyPatch) -> type[Server]:
 
 def test_a_healthy_redis(server: type[Server], monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(redis, "_QuickSession", server)
-    assert redis.collect(QUESTION, Depth.FULL) == {
-        **redis.collect(QUESTION, Depth.QUICK),
-        "info": {"redis_version": "8.0.2", "db0": "keys=1"},
-        "settings": {"dir": "/var/lib/redis"},
-        "open": False,
-        "modules": ["vectorset"],
-        "locks": [],
-    }
+    assert redis.details(QUESTION) == RedisDetails(
+        **vars(redis.collect(QUESTION)),
+        info={"redis_version": "8.0.2", "db0": "keys=1"},
+        settings={"dir": "/var/lib/redis"},
+        modules=["vectorset"],
+        locks=[],
+    )
 
 
-def test_a_file_of_an_earlier_release_gives_the_same_state(server, monkeypatch):
+def test_the_details_have_the_figures_as_numbers(server, monkeypatch):
     info = {"used_memory": "9", "maxmemory": "10", "maxmemory_policy": "x", "aof_last_write_status": "err"}
     monkeypatch.setattr(server, "info", lambda _: info)
-    old = old_files.redis_from_full({"info": info})
-    state = RedisState.of({}, redis.collect(QUESTION, Depth.FULL))
-    assert state == RedisState.of({}, old) == RedisState("", "", ("aof_last_write_status",), 9, 10, "x")
+    found = redis.details(QUESTION)
+    assert (found.memory, found.failed_writes) == (RedisMemory(9, 10, "x"), ["aof_last_write_status"])
 
 
 def test_locks_tell_their_task_and_not_its_arguments(server: type[Server]) -> None:
     server.databases = {"0": {"other": -1}, "1": {"qo_shop.tasks.bill_card-4111": 59, "qo_shop.sweep": -1}}
-    found = redis.collect(QUESTION, Depth.FULL)
+    found = redis.details(QUESTION)
     assert found is not None
-    assert found["locks"] == [
-        {"task": "shop.sweep", "database": 1, "left": -1, "idle": None},
-        {"task": "shop.tasks.bill", "database": 1, "left": 59, "idle": 12},
+    assert found.locks == [
+        Lock("shop.sweep", 1, left=-1, idle=None),
+        Lock("shop.tasks.bill", 1, left=59, idle=12),
     ]
     assert "4111" not in str(found)
 
 
 def test_a_missing_password(server: type[Server]) -> None:
     server.flags = "['on', 'nopass']"
-    found = redis.collect(QUESTION, Depth.FULL)
-    assert found is not None and found["open"]
+    found = redis.details(QUESTION)
+    assert found is not None and found.open
 
 
 @pytest.mark.parametrize(
@@ -117,10 +118,10 @@ def test_a_missing_password(server: type[Server]) -> None:
 )
 def test_a_redis_that_does_not_let_us_in(server: type[Server], fault: Exception, code: str) -> None:
     server.fault = fault
-    assert redis.collect(QUESTION, Depth.FULL) == {"fault": str(fault), "code": code}
+    assert redis.details(QUESTION) == RedisDetails(fault=str(fault), code=code)
 
 
 def test_a_host_without_redis() -> None:
     data = document()
     data["hosts"][0]["services"] = []
-    assert redis.collect(Question(Stack.from_data(data), SECRETS, "localhost"), Depth.FULL) is None
+    assert redis.details(Question(Stack.from_data(data), SECRETS, "localhost")) is None

@@ -16,22 +16,21 @@ from typing import Any
 from unittest import mock
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks import old_files
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.sections import Sections
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.server_sections import BrokerAnswer
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.servers import BrokerState
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import (
     rabbitmq,
     rabbitmq_figures,
     redis,
     status,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Depth, Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.rabbitmq import NodeFiles
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.redis import RedisAnswer
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import FlowerAnswer
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import ports
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.management_api import Management
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import Consumer, Node, Queue
 
 from rabbitry.stack.model import Stack
-from tests.unit.shared.evidence.typed import with_known_keys
 from tests.unit.shared.stack.stack_document import SECRETS, document, stack
 
 PASSWORD = "pä ss@:/%2F\r\n"
@@ -91,23 +90,12 @@ def api(port: int, password: str = PASSWORD) -> Management:
 
 
 def test_the_broker_tells_alarms_queues_and_who_consumes(web: int) -> None:
-    found = with_known_keys(BrokerAnswer, rabbitmq_figures.by_api(api(web), ["a/b"]))
-    assert found["alarms"] == ["disk space"]
-    assert found["delayed"] == {"a/b": 4}
-    assert found["queues"] == [
-        {
-            "vhost": "a/b",
-            "name": "math",
-            "type": "quorum",
-            "ready": 2,
-            "unacknowledged": 0,
-            "consumers": 3,
-        }
-    ]
-    assert found["consumers"] == [
-        {"vhost": "a/b", "queue": "math", "peer": peer, "prefetch": 8} for peer in (40001, 0, 0)
-    ]
-    assert found["nodes"][0]["mem_used"] == 5
+    found = rabbitmq_figures.by_api(api(web), ["a/b"])
+    assert found.alarms == ["disk space"]
+    assert found.delayed == {"a/b": 4}
+    assert found.queues == [Queue("a/b", "math", "quorum", ready=2, consumers=3)]
+    assert found.consumers == [Consumer("a/b", "math", peer, prefetch=8) for peer in (40001, 0, 0)]
+    assert found.nodes[0].mem_used == 5
 
 
 @pytest.mark.parametrize(("counted", "delayed"), [((0, 0), 0), ((9, 0), 9), (ConnectionRefusedError(), 4)])
@@ -115,7 +103,7 @@ def test_tasks_with_a_countdown_are_counted_as_they_are_now(web: int, counted: A
     connection = mock.create_autospec(rabbitmq_figures.Connection, instance=True)
     connection.__enter__.return_value, connection.__exit__.return_value = connection, None
     connection.count.side_effect = [counted]
-    assert rabbitmq_figures.by_api(api(web), ["a/b"], (), lambda _: connection)["delayed"] == {"a/b": delayed}
+    assert rabbitmq_figures.by_api(api(web), ["a/b"], (), lambda _: connection).delayed == {"a/b": delayed}
     connection.count.assert_called_once_with("celery_delayed_3")
 
 
@@ -144,12 +132,12 @@ def test_an_undeclared_queue_without_a_consumer_says_whether_it_needs_one(
     monkeypatch.setitem(ANSWERS, "/api/policies/v", (200, policies))
     monkeypatch.setitem(ANSWERS, "/api/bindings/v", (200, bindings))
     app = replace(stack().app, vhost="v")
-    assert rabbitmq_figures.by_api(api(web), ["v"], [app])["queues"][0]["for_tasks"] is for_tasks
+    assert rabbitmq_figures.by_api(api(web), ["v"], [app]).queues[0].for_tasks is for_tasks
 
 
 def test_a_virtual_host_that_does_not_exist_has_no_queues(web: int) -> None:
     found = rabbitmq_figures.by_api(api(web), ["other"])
-    assert (found["queues"], found["consumers"], found["delayed"]) == ([], [], {"other": 0})
+    assert (found.queues, found.consumers, found.delayed) == ([], [], {"other": 0})
 
 
 def test_a_wrong_password_and_a_closed_port_are_sentences(web: int) -> None:
@@ -157,11 +145,11 @@ def test_a_wrong_password_and_a_closed_port_are_sentences(web: int) -> None:
         rabbitmq_figures.by_api(api(web, "other"), ["a/b"])
     with pytest.raises(rabbitmq_figures.NoAnswer, match="refuses connections at"):
         rabbitmq_figures.by_api(api(1), ["a/b"])
-    assert ask_redis(1) == {"fault": "redis-server refuses connections at 127.0.0.1:1"}
-    assert ask_flower(1) == {"fault": "stack-flower refuses connections at 127.0.0.1:1"}
+    assert ask_redis(1) == RedisAnswer(fault="redis-server refuses connections at 127.0.0.1:1")
+    assert ask_flower(1) == FlowerAnswer(fault="stack-flower refuses connections at 127.0.0.1:1")
 
 
-def test_the_full_answer_has_the_quick_figures_and_reads_as_that_of_an_earlier_release(web, monkeypatch):
+def test_the_details_have_the_quick_figures_and_no_password(web, monkeypatch):
     node = {"name": "rabbit@localhost", "running": True, "mem_alarm": True, "mem_used": 5}
     queue = {"vhost": "app", "name": "x", "type": "stream", "messages": 2, "messages_ready": 2}
     lists = {
@@ -173,18 +161,11 @@ def test_the_full_answer_has_the_quick_figures_and_reads_as_that_of_an_earlier_r
     for path, answer in lists.items():
         monkeypatch.setitem(ANSWERS, f"/api/{path}", (200, answer))
     monkeypatch.setattr(Question, "management", lambda *_: api(web))
-    monkeypatch.setattr(rabbitmq.rabbitmq_files, "collect", dict)
-    full = rabbitmq.collect(Question(stack(amqp=1), SECRETS, "localhost"), Depth.FULL).answer
-    with_known_keys(Sections, {"rabbitmq": full})
-    old = {"nodes": [node], "queues": [{**queue, "consumers": 0, "dead_letters": True}]}
-    assert old["queues"][0].items() <= full["queues"][0].items() and node.items() <= full["nodes"][0].items()
-    state = BrokerState.of({}, full)
-    assert (state.alarms, state.queues[0].ready, state.queues[0].for_tasks) == (("memory",), 2, False)
-    earlier = BrokerState.of({}, old_files.broker_from_full(old))
-    queues = tuple(replace(queue, expires=False) for queue in state.queues)
-    assert state.queues[0].expires, "a stream needs no consumer"
-    assert replace(state, every_queue=(), queues=queues) == replace(earlier, every_queue=())
-    assert full["users"] == [{"name": "app"}]
+    monkeypatch.setattr(rabbitmq.rabbitmq_files, "collect", NodeFiles)
+    full = rabbitmq.details(Question(stack(amqp=1), SECRETS, "localhost"))
+    assert (full.alarms, full.nodes) == (["memory"], [Node(node["name"], mem_used=5, alarms=["memory"])])
+    assert full.queues == [Queue("app", "x", "stream", ready=2, for_tasks=False, expires=True)]
+    assert full.users == [{"name": "app"}]
 
 
 def ask_flower(port: int, path: str = ""):
@@ -195,13 +176,13 @@ def ask_flower(port: int, path: str = ""):
 def ask_redis(port: int, username: str = ""):
     plan = document(redis=port)
     plan["accounts"]["redis"]["username"] = username
-    return redis.collect(Question(Stack.from_data(plan), {"redis": PASSWORD}, "localhost"), Depth.QUICK)
+    return redis.collect(Question(Stack.from_data(plan), {"redis": PASSWORD}, "localhost"))
 
 
 def test_flower_is_healthy(web: int) -> None:
-    assert ask_flower(web) == {"healthy": True}
+    assert ask_flower(web) == FlowerAnswer(healthy=True)
     # Elsewhere it is not found.
-    assert ask_flower(web, "/flower") == {"healthy": False}
+    assert ask_flower(web, "/flower") == FlowerAnswer(healthy=False)
 
 
 def _redis(*answers: bytes) -> tuple[int, list[bytes], threading.Thread]:
@@ -228,10 +209,10 @@ def test_redis_tells_its_memory_and_persistence() -> None:
     port, heard, thread = _redis(b"+OK\r\n", b"+PONG\r\n", b"$%d\r\n%s\r\n" % (len(info), info))
     found = ask_redis(port)
     thread.join(5)
-    assert found["versions"] == {"redis": "8.0.2"}
-    assert found["keys"] == 42
-    assert found["memory"]["used_memory"] == 42
-    assert found["persistence"]["rdb_last_bgsave_status"] == "ok"
+    assert found.versions == {"redis": "8.0.2"}
+    assert found.keys == 42
+    assert found.memory.used_memory == 42
+    assert found.persistence.rdb_last_bgsave_status == "ok"
     secret = PASSWORD.encode()
     assert heard[0] == b"*2\r\n$4\r\nAUTH\r\n$%d\r\n%s\r\n" % (len(secret), secret)
 
@@ -239,14 +220,14 @@ def test_redis_tells_its_memory_and_persistence() -> None:
 def test_valkey_tells_its_own_version() -> None:
     info = b"redis_version:7.2.4\r\nvalkey_version:9.1.2\r\n"
     port, _, thread = _redis(b"+OK\r\n", b"+PONG\r\n", b"$%d\r\n%s\r\n" % (len(info), info))
-    assert ask_redis(port)["versions"] == {"redis": "9.1.2"}
+    assert ask_redis(port).versions == {"redis": "9.1.2"}
     thread.join(5)
 
 
 def test_redis_refuses_the_password() -> None:
     port, _, thread = _redis(b"-WRONGPASS\r\n")
     answer = ask_redis(port, "default")
-    assert "answers `WRONGPASS`" in answer["fault"] and answer["code"] == "WRONGPASS"
+    assert "answers `WRONGPASS`" in answer.fault and answer.code == "WRONGPASS"
     thread.join(5)
 
 
@@ -271,7 +252,7 @@ def test_a_worker_that_runs_and_hangs_is_unhealthy(
     before = {"running": running, "state": "running" if running else "stopped", "pid": 0}
     monkeypatch.setattr(status.supervisor, "states", lambda _: {"worker": dict(before)})
     monkeypatch.setattr(status.supervisor, "recorded", lambda _: {"worker": {"definition": definition}})
-    assert status.services(["worker"])["worker"]["state"] == state
+    assert status.services(["worker"])["worker"].state == state
 
 
 def test_versions_are_read_from_the_environment(tmp_path: Path) -> None:
@@ -291,12 +272,12 @@ def test_the_queue_of_a_killed_node_is_listed_although_it_has_no_totals(is_runni
     }
     queues = rabbitmq_figures.all_queues(answers.__getitem__, "queues", [{"running": is_running}])
     figures = [rabbitmq_figures.queue_figures(one, rabbitmq_figures.consumer_counts([])) for one in queues]
-    assert {one["name"]: one.get("down_on") for one in figures} == {"mails": None, **down}
+    assert {one.name: one.down_on for one in figures} == {"mails": "", **down}
 
 
 @pytest.mark.parametrize(("read_only", "master"), [(1, "db:6379"), (0, "")])
 def test_only_a_replica_that_refuses_writes_tells_its_master(read_only, master):
     info = b"role:slave\r\nmaster_host:db\r\nmaster_port:6379\r\nslave_read_only:%d\r\n" % read_only
     port, _, thread = _redis(b"+OK\r\n", b"+PONG\r\n", b"$%d\r\n%s\r\n" % (len(info), info))
-    assert ask_redis(port)["master"] == master
+    assert ask_redis(port).master == master
     thread.join()

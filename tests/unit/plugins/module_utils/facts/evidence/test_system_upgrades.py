@@ -8,7 +8,6 @@ from types import SimpleNamespace
 
 import pytest
 import yaml
-from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import upgrades
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages import series_pins
@@ -18,13 +17,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout im
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import rabbitmq_releases
 
 from tests.support.checkout import REPOSITORY
+from tests.unit.shared.evidence.typed import status_evidence
 from tests.unit.shared.stack.stack_document import stack
 
 SERVER = "rabbitmq-server"
 
 
 def findings(services=None, **status):
-    seen = Evidence.from_status({"host": "localhost", "time": 1.0, "services": services or {}, **status})
+    seen = status_evidence({"host": "localhost", "time": 1.0, "services": services or {}, **status})
     return judge_of(stack()).findings([seen])
 
 
@@ -142,7 +142,7 @@ def home_with(folder, program, place="home/venvs/a"):
 )
 def test_a_virtualenv_is_dead_when_its_python_is_another_or_gone(tmp_path, program, now):
     found = upgrades.new_python(home_with(tmp_path, program))
-    assert found["mismatch"].endswith(now) if now else found is None
+    assert found.mismatch.endswith(now) if now else found is None
 
 
 @pytest.mark.parametrize(("place", "is_ours"), [("home/venvs/a", True), ("srv/venv", False)])

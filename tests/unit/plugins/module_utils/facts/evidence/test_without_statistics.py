@@ -36,8 +36,8 @@ def ask(monkeypatch, count):
 
 def test_each_queue_is_counted(monkeypatch):
     answer = ask(monkeypatch, {"math": (0, 1), "other": (0, 2)}.get)
-    assert [queue["consumers"] for queue in answer["queues"]] == [1, 2]
-    assert "consumers" not in answer
+    assert [queue.consumers for queue in answer.queues] == [1, 2]
+    assert answer.consumers is None
 
 
 def test_without_a_count_no_queue_is_said_to_lack_consumers(monkeypatch):
