@@ -194,11 +194,14 @@ def can_confirm() -> bool:
 
 def confirm(question: str) -> bool:
     """Ask a yes-or-no question on the terminal; without a terminal the answer is no."""
-    if not can_confirm():
-        return False
+    return can_confirm() and ask(f"{question} [y/N] ").lower() in ("y", "yes")
+
+
+def ask(question: str) -> str:
+    """Ask for a line on the terminal."""
     _clear_display()
-    note(f"{question} [y/N] ", end="")
-    return sys.stdin.readline().strip().lower() in ("y", "yes")
+    note(question, end="")
+    return sys.stdin.readline().strip()
 
 
 def has_keyboard() -> bool:

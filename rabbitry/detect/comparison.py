@@ -25,7 +25,7 @@ def needs_of(project: Project) -> list[Need]:
     """All that a server may lack, except variables that `init` sets or asks for anyway."""
     if not (evidence := project.evidence):
         return []
-    known = {entry.name for entry in project.environment if entry.kind not in (Kind.LEFT_OUT, Kind.DOTENV)}
+    known = {entry.name for entry in project.environment if entry.kind != Kind.LEFT_OUT}
     spelt = (need for need in (*evidence.paths(), *evidence.addresses()) if need.get("variable") not in known)
     return [*evidence.programs(), *project.unlisted, *files_of(project), *spelt]
 
@@ -33,7 +33,7 @@ def needs_of(project: Project) -> list[Need]:
 def files_of(project: Project) -> list[Need]:
     """The files that no release has, and the build of a front end that only the project's image runs."""
     files = [*project.evidence.unsent_files()] if project.evidence else []
-    commands = (one for kind, one in project.left_out if project.web and kind == left_out.Kind.BUILD)
+    commands = map(left_out.title, project.image.build if project.web and project.image else ())
     if built := [one for one in commands if FRONT_END.fullmatch(one.text)]:
         files.append({"kind": "build", "name": built[-1].text, "at": built[-1].where, "optional": True})
     return files

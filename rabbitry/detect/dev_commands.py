@@ -12,7 +12,7 @@ from pathlib import Path, PurePosixPath
 from typing import Literal
 
 from rabbitry.detect import celery_app, web, workers
-from rabbitry.detect.deployment import services
+from rabbitry.detect.deployment import procfile
 from rabbitry.detect.deployment.process import Command, Place, Stage, stage_of
 from rabbitry.detect.deployment.shell import Shell
 from rabbitry.detect.layout import Layout, layout_of
@@ -109,7 +109,7 @@ class Development:
     def procfile(self) -> PurePosixPath | None:
         """The Procfile for development, or else the plain one, in the project's top or beside its code."""
         folders = (TOP, PurePosixPath(self.folder.relative_to(self._files.root)))
-        found = [name for name in services.procfile_names(self._files) if name.parent in folders]
+        found = [name for name in procfile.names(self._files) if name.parent in folders]
         own = (
             name for name in found if re.fullmatch(r"\.(dev|devel|develop|development|local)", name.suffix)
         )
@@ -122,7 +122,7 @@ class Development:
         folder = self._files.root / file.parent
         return [
             Start(name.text, _kind(name.text, commands), line, folder, str(file), _has_beat(commands))
-            for name, line in services.procfile_lines(self._files, file)
+            for name, line in procfile.lines_of(self._files, file)
             for commands in [Shell(self._files, file, Place.at(file.parent)).read(line)]
         ]
 
@@ -132,7 +132,7 @@ class Development:
             return []
         if not (text := self._files.instructions(file)) and file in self._files.unreadable:
             return [f"not read: {file}, since {self._files.unreadable[file]}"]
-        read = {name.line for name, _ in services.procfile_lines(self._files, file)}
+        read = {name.line for name, _ in procfile.lines_of(self._files, file)}
         return [
             f"not run: line {number} of {file} is not like `worker: celery -A shop worker`"
             for number, line in enumerate(text.split("\n"), 1)

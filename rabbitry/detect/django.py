@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import ast
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from pathlib import PurePosixPath
 
 from rabbitry.detect.deployment.process import DEVELOPMENT, PRODUCTION, Stated
-from rabbitry.detect.parsing.source_files import DOTTED, SourceFiles, at_import
+from rabbitry.detect.parsing.source_files import DOTTED, SourceFiles
 
 VARIABLE = "DJANGO_SETTINGS_MODULE"
+NAMED = re.compile(rf"""(?m)^(?![ \t]*#).*{VARIABLE}["']\]?\s*[,=]\s*["']([\w.]+)["']""")
+FOLDER = re.compile(r"""(?m)^[ \t]*(?:MEDIA|STATIC)_ROOT *= *["']((?:/\w[\w-]*)+)/?["']\s*(?:#|$)""")
 # Files that name the settings module; those for web servers go first, as they are used in production.
 NAMING = ("wsgi.py", "asgi.py", "manage.py")
 # Usual names of the module that the others import from.
@@ -28,7 +29,9 @@ def settings(
     others = [name for name in files.names if name.name in NAMING and path in name.parents]
     others.sort(key=lambda name: (NAMING.index(name.name), len(name.parts), name))
     named = [
-        Stated(module, name) for name in (*own, *others) for module in _settings_modules(files.tree(name))
+        Stated(module, name)
+        for name in (*own, *others)
+        for module in NAMED.findall(files.text(name).decode(errors="replace"))
     ]
     for candidate in [stated, *named] if stated else named:
         if DOTTED.fullmatch(candidate.text) and files.file_of(candidate.text, path):
@@ -36,40 +39,13 @@ def settings(
     return None
 
 
-def is_understood(files: SourceFiles, names: Iterable[PurePosixPath]) -> bool:
-    """Whether one of the files `names` sets a database or a secret key, as Django's settings must."""
-    return any(
-        isinstance(node, ast.Name)
-        and isinstance(node.ctx, ast.Store)
-        and node.id in ("DATABASES", "SECRET_KEY")
-        for name in names
-        for node in at_import(files.tree(name).body)
-    )
-
-
 def directories(files: SourceFiles, names: Iterable[PurePosixPath]) -> dict[str, PurePosixPath]:
     """{directory: file that sets it} for each fixed absolute MEDIA_ROOT or STATIC_ROOT in the files
     `names`.
     """
-    found = {}
-    for name in (path for path in names if b"_ROOT" in files.text(path)):
-        for node in at_import(files.tree(name).body):
-            match node:
-                case ast.Assign([ast.Name("MEDIA_ROOT" | "STATIC_ROOT")], ast.Constant(str(path))):
-                    if re.fullmatch(r"(/\w[\w-]*)+/?", path):
-                        found[path.rstrip("/")] = name
-    return found
-
-
-def _settings_modules(tree: ast.Module) -> Iterator[str]:
-    """The values that a module gives DJANGO_SETTINGS_MODULE, in calls and assignments."""
-    for node in ast.walk(tree):
-        words = node.args if isinstance(node, ast.Call) else []
-        if isinstance(node, ast.Assign) and isinstance(node.targets[0], ast.Subscript):
-            words = [node.targets[0].slice, node.value]
-        values = [word.value for word in words if isinstance(word, ast.Constant)]
-        if len(values) == 2 and values[0] == VARIABLE:
-            yield str(values[1])
+    return {
+        path: name for name in names for path in FOLDER.findall(files.text(name).decode(errors="replace"))
+    }
 
 
 def _of_production(files: SourceFiles, module: str, path: PurePosixPath) -> str:

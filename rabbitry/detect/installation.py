@@ -75,6 +75,9 @@ def of(files: SourceFiles, home: PurePosixPath, build: Sequence[Command]) -> Ins
                 is_list = file and file.suffix == ".txt"
                 if is_list and is_better and "celery" in packages.required_names(files, home, file):
                     found.requirements = command.stating(str(file))
+    if not build:
+        named = (name for name in groups if stage_of(name) == Stage.PRODUCTION and name != "deploy")
+        found.groups = dict.fromkeys(named, home / "pyproject.toml")
     if found.requirements or packages.is_plain(files, home):
         found.groups, found.extras = {}, {}
     found.add(files, home, "celery")

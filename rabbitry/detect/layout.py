@@ -41,7 +41,8 @@ def layout_of(files: SourceFiles, assumed: Module | None = None) -> Layout:
         (celery_app.stated(files, workers.application(start.command), start.command.place.folder()), start)
         for start in deployments.starts(workers.is_worker)
     )
-    module, worker = next((pair for pair in named if pair[0]), (next(iter(guessed), assumed), None))
+    module, worker = next((pair for pair in named if pair[0]), (None, None))
+    module = module or celery_app.mentioned(files) or next(iter(guessed), assumed)
     path = module.path if module else TOP
     home = packages.home(files, path)
     is_built = packages.is_built(files, home)

@@ -1,116 +1,102 @@
-"""Lists what a project's deployment files say and the inventory does not have, with file and line."""
+"""Says what the worker's image and its start do, and a server will not, as far as a task may notice."""
 
 from __future__ import annotations
 
-import enum
 import re
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import replace
+from collections.abc import Collection, Iterator, Sequence
 from itertools import takewhile
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some, some_names
 
-from rabbitry.detect.deployment.process import Command, Process, Stage, Stated
-from rabbitry.detect.django import VARIABLE
-from rabbitry.detect.stack_values import GIVEN, GIVEN_TO_DJANGO
-from rabbitry.detect.values import Entry
+from rabbitry.detect.deployment.process import Command, Process, Stated
+from rabbitry.detect.layout import Layout, image_of
 
-# What only steers a shell script, or prints.
-BUILTINS = {":", "echo", "env", "exec", "false", "printf", "read", "set", "sleep", "trap", "true", "wait"}
-INSTALL = re.compile(r"(apt|apt-get|apk|dnf|yum|pip|uv pip) (-\S+ )*(install|add) |uv sync|poetry install")
-# The options of an installation that are taken, or only spare a question.
-INSTALL_OPTIONS = ("-r", "--requirement", "-y", "--group", "--with", "--only", "--extra", "--extras", "-E")
-CONSTRAINING = ("-c", "--constraint")
-
-
-class Kind(enum.Enum):
-    """The kinds of things in deployment files that the inventory omits; the values are output labels."""
-
-    PROCESS = "processes (those of your own go into stack_programs)"
-    COMMAND = "commands"
-    BUILD = "build commands (needed ones go into stack_app_build_commands)"
-    PACKAGE = "packages (needed ones go into stack_app_packages, or the requirements)"
-    OPTION = "options"
-    VARIABLE = "variables (needed ones go into stack_app_environment)"
-    REPLACED = "variables that get another value"
-    VOLUME = "volumes (needed ones go into stack_app_writable or stack_app_directories)"
-    KEY = "keys"
-
-
-LeftOut = tuple[Kind, Stated]
 # {command that the inventory has or asks about: the options that were taken with it}
 Taken = dict[Command, Collection[str]]
 
+INSTALL = re.compile(r"(apt|apt-get|apk|dnf|yum|pip|uv pip) (-\S+ )*(install|add) ")
+# Commands that steer a script, wait, or do what the stack does by itself: accounts, folders, packages.
+HOUSEKEEPING = re.compile(
+    r"(:|echo|env|exec|false|printf|read|set|sleep|trap|true|wait|exit|test|\[+|nc|pg_isready|wait[-_]for\S*"
+    r"|apt|apt-get|apk|dnf|yum|pipx?|uv|poetry|pipenv|venv|virtualenv|ch(own|mod|grp)|mkdir|rm|celery"
+    r"|(user|group)(add|mod)|add(user|group)|tee|ls|cat|sed|awk|grep|tr|cut|head|tail|find|xargs|touch|cp|mv|ln"
+    r"|dos2unix|date|pwd|which|id|python -m venv|python manage.py (migrate|collectstatic))( .*)?"
+)
+# Programs by which a script waits for a server or runs an installer. They matter if they download a file.
+GENERAL = re.compile(r"(curl|wget)( .*)?|(python|sh|bash)( -)?")
+FETCHES = re.compile(r" -[a-zA-Z]*[oO] (?!-|/dev/null)|^wget (?!.*(O ?-|--spider|/dev/null))|download\w*\(")
+# Packages that only build the image. A missing compiler fails the build, and PostgreSQL's library is
+# installed where a driver needs it.
+OF_BUILD = re.compile(
+    r"\S+-dev(el)?|build-\w+|gcc|g\+\+|make|pkg-?conf\w*|netcat\S*|bash|ca-certificates|curl|wget|libpq5?"
+    r"|uv|poetry\S*|pipenv|wheel|setuptools|pip|install|add"
+)
+# Options of a worker that only concern its name and its output.
+OF_OUTPUT = re.compile(r"-[lnEf]|--(log\w+|hostname|pidfile|(task-)?events|detach|without-\w+)")
+# Containers whose work the stack does, or for which it asks an address.
+REPLACED = re.compile(r"redis|valkey|rabbit|flower|postg|pgvector|mysql|maria")
 
-def of_processes(
-    processes: Iterable[Process], taken: Taken, image: Process | None, installed: Collection[str]
-) -> Iterator[LeftOut]:
-    """(kind, item) for each process, command, option, package, volume or key that the inventory omits.
-    `taken` has the commands and options that it uses, `installed` the packages that it installs, and `image`
-    is the process whose container image has the project's packages.
-    """
-    # Several processes may run the same line of a script.
+
+def rows(layout: Layout, taken: Taken, installed: Collection[str]) -> Iterator[str]:
+    """A sentence for each kind of thing that is left out. `installed` are the packages that a server gets."""
+    worker, image = layout.worker, image_of(layout)
     known = {(command.where, command.words) for command in taken}
-    for process in processes:
-        used = [command for command in process.commands if command in taken]
-        if used or (not process.name.text and process.stage < Stage.MENTION):
-            rest = (command for command in process.commands if (command.where, command.words) not in known)
-            yield from _commands(Kind.COMMAND, rest)
-        elif process.name.text:
-            yield Kind.PROCESS, process.name
-        for command in used:
-            yield from _options(command, taken[command])
-        if used or process is image:
-            yield from _of_build((command for command in process.build if command not in taken), installed)
-            yield from ((Kind.VOLUME, volume) for volume in process.volumes)
-            yield from ((Kind.KEY, key) for key in process.unread)
+    commands = [*(image.build if image else ()), *(worker.process.commands if worker else ())]
+    others = [title(one).text for one in commands if (one.where, one.words) not in known and _matters(one)]
+    others += (
+        filter(re.compile("newrelic|ddtrace|opentel|doppler").match, worker.command.wrappers)
+        if worker
+        else ()
+    )
+    options = worker.command.pairs() if worker else ()
+    lacking = (name for name, _ in options if worker and name not in taken.get(worker.command, ()))
+    together = layout.deployments.together(worker.process) if worker else []
+    for words, names in (
+        ("not run", others),
+        (
+            "not installed",
+            [one for one in packages(image) if not OF_BUILD.fullmatch(one) and one not in installed],
+        ),
+        ("the worker lacks", [name for name in lacking if not OF_OUTPUT.fullmatch(name)]),
+        ("no service for", [one.name.text for one in together if _is_unserved(one, taken)]),
+    ):
+        yield from [f"{words}: {some_names(dict.fromkeys(names))}"] if names else []
+    if worker and worker.process.volumes:
+        yield f"no volume at {some(volume.text for volume in worker.process.volumes)}"
+    if worker and worker.process.unread:
+        places = dict.fromkeys(key.where for key in worker.process.unread)
+        yield f"no variables from the file that {some(places)} names"
 
 
-def of_variables(
-    taken: Taken, examples: Mapping[str, Stated], entries: Sequence[Entry], settings: Iterable[str]
-) -> Iterator[LeftOut]:
-    """(kind, name) for each environment variable of the commands `taken` or of the example `.env` files that
-    the inventory's `entries` omit or change. `settings` names the Django settings modules in use.
-    """
-    live = {(entry.name, entry.value.text) for entry in entries if entry.is_live}
-    live |= {(VARIABLE, module) for module in settings}
-    with_value = {*GIVEN, *GIVEN_TO_DJANGO, *(name for name, _ in live)}
-    environments = (*(command.environment for command in taken), examples)
-    for name, stated in dict.fromkeys(pair for variables in environments for pair in variables.items()):
-        if (name, stated.text) not in live:
-            yield Kind.REPLACED if name in with_value else Kind.VARIABLE, replace(stated, text=name)
-
-
-def _of_build(commands: Iterable[Command], installed: Collection[str]) -> Iterator[LeftOut]:
-    """(kind, item) for an image's build commands, options and packages that the inventory omits."""
-    for command in commands:
-        if not command.is_certain or not INSTALL.match(" ".join([command.program, *command.words[1:], ""])):
-            yield from _commands(Kind.BUILD, [command])
-            continue
-        yield from _options(command, (*INSTALL_OPTIONS, *CONSTRAINING), with_values=False)
-        for word in command.words[1:]:
-            name = re.split(r"[=<>~\[]", word)[0].rpartition("/")[2].lower()
-            is_option = word[0] == "-" or "::" in name or not re.search("[a-z]", name)  # or its value
-            if not is_option and name not in ("pip", "install", "add", "sync", *installed):
-                yield Kind.PACKAGE, command.stating("***" if may_be_secret("", word) else word)
+def packages(image: Process | None) -> Iterator[str]:
+    """The packages that the commands of an `image` install by name."""
+    for command in image.build if image else ():
+        is_install = INSTALL.match(" ".join([command.program, *command.words[1:], ""]))
+        for word in command.words[1:] if is_install else ():
+            name = re.split(r"[=<>~\[]", word)[0].lower()
+            is_name = re.fullmatch(r"(?=.*[a-z])\w[\w.+-]*(?<!\.txt)", name)
+            yield from [name] if is_name and not may_be_secret("", word) else []
 
 
 def title(command: Command) -> Stated:
     """The first words of a command, up to its first option or secret."""
-    words = takewhile(
-        lambda word: not (re.match("-(?!m$)", word) or may_be_secret("", word)), command.words[1:3]
-    )
-    return command.stating(" ".join([command.program, *words]))
+    words: Sequence[str] = command.words[1:3]
+    shown = takewhile(lambda word: not (re.match("-(?!m$)", word) or may_be_secret("", word)), words)
+    return command.stating(" ".join([command.program, *shown]))
 
 
-def _commands(kind: Kind, commands: Iterable[Command]) -> Iterator[LeftOut]:
-    return ((kind, title(command)) for command in commands if command.program not in BUILTINS)
+def _matters(command: Command) -> bool:
+    text, line = title(command).text, " ".join([command.program, *command.words[1:], ""])
+    return not HOUSEKEEPING.fullmatch(text) and bool(not GENERAL.fullmatch(text) or FETCHES.search(line))
 
 
-def _options(command: Command, taken: Collection[str], *, with_values: bool = True) -> Iterator[LeftOut]:
-    yield from ((Kind.COMMAND, command.stating(name)) for name in command.wrappers if name not in BUILTINS)
-    for option, value in command.pairs():
-        # `celery multi` has the node after a colon.
-        if option.partition(":")[0] not in taken:
-            is_shown = with_values and not may_be_secret(option, value)
-            yield Kind.OPTION, command.stating(f"{option} {value if is_shown else ''}".strip())
+def _is_unserved(process: Process, taken: Taken) -> bool:
+    """Whether nothing on a server does the work of one of the project's processes."""
+    words = [
+        process.name.text,
+        process.image.text if process.image else "",
+        *(one.program for one in process.commands),
+    ]
+    is_celery = any(command.program == "celery" or command in taken for command in process.commands)
+    return bool(process.name.text) and not is_celery and not REPLACED.search(" ".join(words))

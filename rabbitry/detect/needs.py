@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ast
 import filecmp
 import os
 import re
@@ -25,7 +24,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import
 
 from rabbitry.detect.deployment import dotenv
 from rabbitry.detect.deployment.process import Stage, stage_of
-from rabbitry.detect.parsing.source_files import SourceFiles, dotted, text_of
+from rabbitry.detect.parsing.source_files import SourceFiles
 
 # {Debian's package: its programs}
 PROGRAMS = {
@@ -44,13 +43,14 @@ PACKAGE_OF = {program: package for package, names in PROGRAMS.items() for progra
 # Programs that each server has, and those of desktops, which code starts only there.
 NOT_ASKED = re.compile(
     r"python[\d.]*|(ba)?sh|env|echo|cat|cp|mv|rm|ls|ln|mkdir|ch(mod|own)|grep|sed|find|tar|gzip|d[uf]|date"
-    r"|uname|hostname|sleep|kill|true|cd|which|clear|cls|cmd|start|(xdg-)?open|celery|uvx?|poetry|tini|gosu"
+    r"|uname|hostname|sleep|kill|true|cd|which|clear|cls|cmd|start|(xdg-)?open|celery|uvx?|poetry"
 )
+# The first word of a literal command that is started, and a known program in quotes.
 STARTS = re.compile(
-    r"(subprocess|sp)\.(run|call|getoutput)|(\w+\.)?(Popen|check_(call|output)|create_subprocess_\w+)"
-    r"|os\.(system|popen)"
+    r"""(?:subprocess\.(?:run|call|getoutput)|Popen|check_(?:call|output)|create_subprocess_\w+|os\.system)"""
+    r"""\(\s*[\[(]?\s*f?["']([\w./+-]+)["' ]"""
+    rf"""|(?:\[\s*|(?i:command|cmd|bin|binary|executable) *= *)f?["']({"|".join(PACKAGE_OF)})["' ](?!\])"""
 )
-NAMES_PROGRAM = re.compile(r"(?i)\w+_(command|cmd|bin|binary|executable)")
 # Files that a browser loads, and templates.
 ASSETS = (".css", ".js", ".mjs", ".html", ".wasm")
 # Folders whose assets a web framework serves.
@@ -69,23 +69,24 @@ MOST_FILES = 2000
 class Evidence:
     """A project's `files`, the folder `source` that is deployed, and the Python files `loaded` at its start.
 
-    `uses` are those of its import, and are empty where only its files could be read. `of_image` are the
-    programs that its image gets, each with its place, and `defaults` the values that the variables of its
-    code have in the user's shell, or else by default.
+    `uses` are those of its import, and are empty where only its files could be read. `defaults` are the
+    values that the variables of its code have in the user's shell, or else by default.
     """
 
     files: SourceFiles
     source: PurePosixPath
     loaded: Sequence[PurePosixPath]
     uses: Uses
-    of_image: Mapping[str, str]
     defaults: Mapping[str, str]
 
     def programs(self) -> Iterator[Need]:
-        """The programs that the import has started, that the code starts, or that the image gets."""
-        found = {name: (at, False) for name, at in self.of_image.items()}
-        for name, at, is_started in self._in_code():
-            found[name] = (at, True) if is_started else found.get(name, (at, False))
+        """The programs that the import has started, or that the code starts."""
+        found = dict[str, tuple[str, bool]]()
+        for file in self.loaded:
+            text = self.files.text(file).decode(errors="replace")
+            for match in STARTS.finditer(text):
+                at, is_started = f"{file}:{text.count(chr(10), 0, match.start()) + 1}", "subprocess" in text
+                found[match[1] or match[2]] = at, bool(match[1] or is_started)
         found |= {name: (at, True) for name, at in self.uses.programs.items()}
         for name, (at, is_started) in sorted(found.items()):
             short = os.path.basename(name)  # noqa: PTH119
@@ -95,22 +96,6 @@ class Evidence:
                 if short in PACKAGE_OF:
                     need["package"] = PACKAGE_OF[short]
                 yield need if is_started else {**need, "optional": True}
-
-    def _in_code(self) -> Iterator[tuple[str, str, bool]]:
-        """(program, place, whether the code starts it and does not only name it)"""
-        for file in self.loaded:
-            if not re.search(
-                rb"subprocess|os\.system|popen|_(?i:command|cmd|bin|exec)", self.files.text(file)
-            ):
-                continue
-            nodes = [*ast.walk(self.files.tree(file))]
-            values = {dotted(one.targets[0]): one.value for one in nodes if isinstance(one, ast.Assign)}
-            for node in nodes:
-                if isinstance(node, ast.Call) and node.args and STARTS.fullmatch(dotted(node.func)):
-                    yield _first_word(node.args[0], values), f"{file}:{node.lineno}", True
-            for name, value in values.items():
-                if NAMES_PROGRAM.fullmatch(name) and (word := _first_word(value, {})) in PACKAGE_OF:
-                    yield word, f"{file}:{value.lineno}", False
 
     @cached_property
     def _top(self) -> Path:
@@ -259,17 +244,3 @@ class Evidence:
 def _end(name: str) -> str:
     """A file with its folder, as code and templates name it."""
     return "/".join(name.split("/")[-2:])
-
-
-def _first_word(node: ast.expr, values: Mapping[str, ast.expr], depth: int = 4) -> str:
-    """The program of a command in the source; "" if it is computed. `values` are the file's assignments."""
-    match node:
-        case ast.List([first, *_]) | ast.Tuple([first, *_]) | ast.BinOp(first) | ast.JoinedStr([first, *_]):
-            return _first_word(first, values, depth)
-        case ast.Call(ast.Attribute(ast.Name("shlex"), "split"), [first]):
-            return _first_word(first, values, depth)
-        case ast.Call(ast.Attribute(first, "format" | "split")):
-            return _first_word(first, values, depth)
-        case ast.Name(name) if name in values and depth:
-            return _first_word(values[name], values, depth - 1)
-    return "".join(text_of(node).split()[:1])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
@@ -11,7 +11,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.obse
 
 from rabbitry.detect.deployment import dotenv
 from rabbitry.detect.deployment.process import Stage, Stated, stage_of
-from rabbitry.detect.environment import Variable
 from rabbitry.detect.parsing.source_files import SourceFiles
 
 # Variables that each shell has, and that a server has in its own way.
@@ -34,9 +33,9 @@ class Observation:
     shell: Mapping[str, str]
 
     @property
-    def python(self) -> Stated:
+    def python(self) -> Stated | None:
         """The version of the Python that works, without its path: the settings go into git."""
-        return Stated(self.uses.python, VIRTUALENV)
+        return Stated(self.uses.python, VIRTUALENV) if self.uses.python else None
 
     def further_modules(
         self, files: SourceFiles, known: Sequence[PurePosixPath], django_settings: Stated | None
@@ -67,23 +66,15 @@ class Observation:
             for path in inside
         )
 
-    def _read(self) -> dict[str, Stated]:
+    def variables(self) -> dict[str, Stated]:
+        """{variable that the import has asked for: the place that did}."""
         return {
             name: _at(place) for name, place in self.uses.variables.items() if not OF_SHELL.fullmatch(name)
         }
 
-    def further_variables(
-        self, known: Sequence[Variable], loaded: Sequence[PurePosixPath]
-    ) -> Iterator[Variable]:
-        """The variables that the files `loaded` have read, in a way that their source does not show."""
-        names = {variable.name for variable in known}
-        for name, place in self._read().items():
-            if name not in names and place.file in loaded:
-                yield Variable(name, place.file, is_needed=False, line=place.line)
-
     def of_shell(self) -> dict[str, Stated]:
         """The variables that the import has read from the user's shell."""
-        names = self._read().keys() & self.shell.keys()
+        names = self.variables().keys() & self.shell.keys()
         return {name: Stated(self.shell[name], SHELL, is_private=True) for name in names}
 
 

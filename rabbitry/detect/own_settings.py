@@ -60,11 +60,13 @@ def plain_environment(settings: Path) -> dict[str, str]:
     return {}
 
 
-def project_in(folder: Path, seen: Observation | None = None) -> Project:
-    """Read the project in `folder`, helped by the module that its settings name and by what was `seen`."""
+def project_in(folder: Path, seen: Observation | None = None, found: str = "") -> Project:
+    """Read the project in `folder`, helped by what was `seen`, and by the module that its settings name or
+    that an import has `found`.
+    """
     value = stack_variables(user_files.text_of(folder / SETTINGS)).get("stack_app_module", "")
     named = re.match(r"""["']?([\w.:]+)""", value)
-    project = read_project(folder, named[1] if named else "", seen)
+    project = read_project(folder, named[1] if named else found, seen)
     if named and not project.modules:
         # An installed package has it.
         project.modules = [Stated(named[1], PurePosixPath(SETTINGS))]

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from pathlib import PurePosixPath
 from typing import Any
@@ -187,31 +187,7 @@ def required_names(
         wanted.update(_names(lines_of(document, chosen)))
         if source and source.name == pylock.NAME:
             wanted.update(_names(pylock.as_requirements(locked, source.name, chosen).splitlines()))
-    # Only Poetry's lock says for which groups a package is; of uv's the direct dependencies count.
-    in_use = {"main", *chosen.names(GROUPS)}
-    listed = [*map(table, items(locked.get("package")) if source and source.name != "uv.lock" else ())]
-    for package in listed:
-        if not package.get("optional") and in_use & {*map(normalised, package.get("groups", []))}:
-            wanted.update(_names([package.get("name", "")]))
-    return _with_dependencies(wanted, [package for package in listed if "groups" not in package])
-
-
-def _with_dependencies(names: set[str], locked: Sequence[Mapping[str, Any]]) -> set[str]:
-    """These packages and all that they need, by the entries of a lock of Poetry 1, which has no groups."""
-    needs = {normalised(str(package.get("name"))): table(package, "dependencies") for package in locked}
-    while more := {*_names(other for name in names for other in needs.get(name, ()))} - names:
-        names = names | more
-    return names
-
-
-def unpinned(files: SourceFiles, listing: PurePosixPath) -> list[str]:
-    """The packages whose versions the file `listing` leaves open; none for a lock."""
-    texts = (
-        items(table(files.toml(listing), "project").get("dependencies")) if listing.suffix == ".toml" else []
-    )
-    texts = [*_lines(files, listing, set())] if listing.suffix == ".txt" else texts
-    found = lines("\n".join(map(str, texts)))
-    return list(dict.fromkeys(line.name for line in found if line.name and not line.version))
+    return wanted
 
 
 def age_fault(files: SourceFiles, listing: PurePosixPath) -> Fault | None:

@@ -1,23 +1,22 @@
 """Collects everything that `new --source` needs to know about a project.
 
-What its deployment files state goes first; its Python source is the second witness, and an
-import of the application the third.
+Its deployment files say how it runs, and an import of its application shows what it uses.
 """
 
 from __future__ import annotations
 
 import os
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.requirements import normalised
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import dotenv_databases
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.needs import Need
 
 from rabbitry.detect import (
-    broker,
     celery_app,
     database,
     differences,
@@ -26,19 +25,19 @@ from rabbitry.detect import (
     installation,
     left_out,
     packages,
-    results,
     steps,
+    unused,
     values,
+    variable_sources,
     web,
     workers,
 )
 from rabbitry.detect.celery_app import Module
-from rabbitry.detect.deployment import dockerfile, dotenv
 from rabbitry.detect.deployment.deployments import Start
-from rabbitry.detect.deployment.process import Command, Stage, Stated
+from rabbitry.detect.deployment.process import Command, Process, Stated
 from rabbitry.detect.installation import Installation
 from rabbitry.detect.layout import Layout, image_of, is_in_repository, layout_of, listing_of
-from rabbitry.detect.left_out import LeftOut, Taken
+from rabbitry.detect.left_out import Taken
 from rabbitry.detect.needs import Evidence
 from rabbitry.detect.observed import Observation
 from rabbitry.detect.parsing.source_files import TOP, SourceFiles
@@ -53,6 +52,10 @@ from rabbitry.errors import Fault
 REDIS_AT_BROKER = re.compile(
     rb"""[(\[]["']\w*(REDIS\w*BROKER|BROKER\w*REDIS)|(?i:redis\w*\.from_url\(\s*[\w.\["'(]*broker)"""
 )
+# Code that may give Celery a result backend.
+NAMES_BACKEND = re.compile(
+    rb"(?im)^[^#\n]*(result[_.-]?backend|celery\w*backend|\bbackend *=|\bstack_(settings|django)\b|\bchord\b)"
+)
 
 
 @dataclass
@@ -64,7 +67,7 @@ class Project:
     search path; `requirements` is the requirements file if it has to be configured. `web_command` is the
     project's own for a web server. `web_settings` are Django's settings for the web server if they are not
     the workers'. `own_command` starts Celery through a program of the project's own. `others` are further
-    variables of the inventory. `unclear_settings` is the file of Django's settings if it was not understood.
+    variables of the inventory.
     `differences` say how a server would run its tasks otherwise, and `obstacle` why it could not at all.
     """
 
@@ -73,7 +76,6 @@ class Project:
     unreadable: Mapping[PurePosixPath, str]
     modules: Sequence[Stated] = ()
     django_settings: Stated | None = None
-    unclear_settings: PurePosixPath | None = None
     path: Stated | None = None
     requirements: Path | None = None
     environment: Sequence[Entry] = ()
@@ -86,19 +88,21 @@ class Project:
     steps: Steps = field(default_factory=Steps)
     others: dict[str, Stated | None] = field(default_factory=dict)
     directories: Mapping[str, PurePosixPath] = field(default_factory=dict)
-    left_out: Sequence[LeftOut] = ()
     differences: list[str] = field(default_factory=list)
     obstacle: Fault | None = None
     stores_no_results: bool = False
     has_tables: bool = False
     """Whether it describes the tables of its database with SQLAlchemy."""
-    broker: Stated | None = None
-    """Its broker so far, unless that is RabbitMQ."""
+    unused: Sequence[str] = ()
+    """What seems to describe its production or its workers, and was not followed."""
     seen: Observation | None = None
+    basis: str = ""
+    """Words for how it was examined."""
     web_modules: Sequence[str] = ()
     evidence: Evidence | None = None
     unlisted: Sequence[Need] = ()
     """The packages that it uses, and that no release gets."""
+    image: Process | None = None
     compiled: Sequence[str] = ()
     """The packages of a release that the working environment had to compile."""
 
@@ -133,35 +137,38 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     if layout.module:
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
-    required = installed.required_names(files, home)
-    project.compiled = _release_packages(project, layout).compiled()
+    release = _release_packages(project, layout)
+    required, project.compiled = release.brought(), release.compiled()
     project.has_tables = bool(project.database and required & database.SQLALCHEMY)
     installed.system |= dict.fromkeys(packages.system(required, project.compiled), str(listing))
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
         installed.system["gettext"] = step.where
-    names = {*required, *installed.system, *installed.groups, *installed.extras, listing.name.lower()}
-    names |= {Path(file).name.lower() for file in installed.constraints}
-    settings = [own.text for own in (project.django_settings, project.web_settings) if own]
-    # Each release of a Django project runs these, wherever the project's files have them.
-    runs = {"migrate"}.intersection(
-        word for step in project.steps.release if step.is_taken for word in step.words
-    )
-    runs |= {"collectstatic"} if project.django_settings else set()
-    omitted = left_out.of_processes(layout.deployments.processes, taken, image, names)
-    project.left_out = [
-        *((kind, stated) for kind, stated in omitted if stated.text.rpartition("manage.py ")[2] not in runs),
-        *left_out.of_variables(taken, dotenv.examples(files, layout.source), project.environment, settings),
-    ]
+    project.image = image
     project.differences += [
-        *differences.of_start(files, layout.worker, image, project.left_out),
+        *left_out.rows(layout, taken, {*required, *installed.system, *installed.groups, *installed.extras}),
         *differences.of_python(image, own_python, chosen, works),
-        *differences.of_versions(files, listing, installed),
-        *differences.of_source(files, layout.source),
+        *differences.of_listing(files, listing),
+    ]
+    project.unused = [
+        *unused.files(layout, _used_files(project, layout, taken)),
+        *unused.groups(layout, installed),
     ]
     project.obstacle = packages.age_fault(files, listing) or (
         None if project.requirements else packages.lock_fault(files, home)
     )
     return project
+
+
+def _used_files(project: Project, layout: Layout, taken: Taken) -> set[PurePosixPath]:
+    """The files that the inventory follows, or that a release loads."""
+    commands = [*taken, *(project.image.build if project.image else ())]
+    return {
+        listing_of(layout, project.installation),
+        *(project.evidence.loaded if project.evidence else ()),
+        *(command.file for command in commands),
+        *(one.file for command in commands for one in command.environment.values()),
+        *(entry.value.file for entry in project.environment),
+    }
 
 
 def _add_module(project: Project, layout: Layout, module: Module) -> None:
@@ -225,8 +232,6 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
         project.web_modules = [*filter(None, [site.module_of(server.application)])]
         taken |= {server.start.command: server.words} if server.start else {}
     together = deployments.together(*[start.process for start in starts] or deployments.processes[:1])
-    # The script that starts supervisord prepares for its programs.
-    together += [start.process for start in deployments.starts(lambda one: one.program == "supervisord")][:1]
     project.steps = steps.find(site, deployments.processes, dict.fromkeys(together), server, bool(worker))
     taken |= {command: dict(command.pairs()) for command in project.steps.commands}
     if beat := next(deployments.starts(workers.is_beat), None):
@@ -236,9 +241,6 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
     for found in project.workers:
         taken[found.command] = (*taken.get(found.command, ()), *found.options)
     own += filter(None, (site.file_of(named.text) for named in (project.web_settings, settings) if named))
-    if file := settings and site.file_of(settings.text):
-        is_understood = django.is_understood(files, files.loaded([file], layout.paths))
-        project.unclear_settings = None if is_understood else file
     loaded = files.loaded(own, layout.paths)
     loaded += project.seen.further_modules(files, loaded, settings) if project.seen else []
     _add_environment(project, layout, site, loaded, starts)
@@ -247,121 +249,74 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
 def _add_environment(
     project: Project, layout: Layout, site: Site, loaded: Sequence[PurePosixPath], starts: Sequence[Start]
 ) -> None:
-    """Record in `project` the environment variables, database, broker and directories that its code needs.
+    """Record in `project` the environment variables, database and other things that its code needs.
     `loaded` are the Python files imported at start, `starts` the web server's and worker's commands.
     """
-    files, deployments = layout.files, layout.deployments
-    deployed: dict[str, Stated] = {}
-    stated = dotenv.examples(files, layout.source)
-    for start in starts:
-        deployed |= start.command.environment if start.process.stage < Stage.DEVELOPMENT else {}
-        stated |= start.command.environment
-    variables, seen = environment.variables(files, loaded), project.seen
+    files, seen = layout.files, project.seen
+    witnesses = variable_sources.witnesses(layout, starts, seen, django=site.django)
+    variables = {one.name: one for one in variable_sources.of_databases(witnesses.sent)}
+    variables |= environment.variables(files, loaded, {*witnesses.before, *witnesses.own}, seen)
     commands = (*project.steps.build, *project.steps.release, *project.steps.programs)
-    if (app := deployed.get("FLASK_APP")) and any(step.words[0] == "flask" for step in commands):
+    if (app := witnesses.deployed.get("FLASK_APP")) and any(step.words[0] == "flask" for step in commands):
         # The program `flask` reads it to find the application.
-        variables.insert(0, environment.Variable("FLASK_APP", app.file, is_needed=False))
-    variables += seen.further_variables(variables, loaded) if seen else ()
-    of_shell = seen.of_shell() if seen else {}
-    working = {name: one.text for name, one in of_shell.items()}
-    _add_evidence(project, layout, loaded, {one.name: one.default for one in variables} | working)
-    listing = Stated(" ".join(sorted(site.packages)), listing_of(layout, project.installation))
-    project.database = database.kind(
-        deployments, stated, variables, database.in_source(files, loaded), listing
-    )
-    hosts = frozenset(process.name.text for process in deployments.processes if process.image) - {""}
-    scheme = project.database.text if project.database else ""
-    driver = _driver(project, layout, scheme)
-    in_dotenv = environment.in_dotenv(files, loaded) | (seen.in_dotenv(files) if seen else {})
-    own = {name: stated.text for name, stated in in_dotenv.items()}
-    before = of_shell | _values_before(layout, starts, has_loaded_dotenv=bool(own))
-    quoted = environment.quoted(files, before.keys() - {variable.name for variable in variables})
-    witnesses = Witnesses(deployed, stated, own, hosts, site.django, scheme, driver, before, quoted, working)
-    project.environment = [*values.entries(variables, witnesses)]
-    _replace_dotenv_databases(project, layout, in_dotenv)
-    if project.database:
-        release, texts = _release_packages(project, layout), (one.value.text for one in project.environment)
-        drivers = database.drivers(project.database.text, texts, release.uses.provided)
-        lacking = release.add_one_of(drivers, str(project.database.file))
-        project.unlisted = [*(need for need in project.unlisted if need["name"] not in drivers), *lacking]
-    opened = {stated.file for stated in in_dotenv.values()}
-    project.environment = values.with_sent_values(
-        project.environment, files, layout.source, opened, django=site.django
-    )
-    services = {process.name.text for process in deployments.processes}
-    project.differences += differences.of_variables(variables, project.environment, witnesses, services)
-    together = deployments.together(*(start.process for start in starts))
-    given = {**stated, **in_dotenv, **before, **deployed}
-    project.broker = broker.other(files, loaded, given, together)
-    if seen and seen.uses.broker.startswith("redis"):
-        project.broker = project.broker or Stated(broker.REDIS, project.modules[0].file)
+        variables["FLASK_APP"] = environment.Variable("FLASK_APP", app.file)
+    release = _release_packages(project, layout)
+    project.unlisted = release.add_used(loaded)
+    defaults = {name: one.default for name, one in variables.items()}
+    defaults |= {name: one.text for name, one in seen.of_shell().items()} if seen else {}
+    project.evidence = Evidence(files, layout.source, loaded, release.uses, defaults)
+    project.database = database.kind(_signs_of_database(project, layout, variables, witnesses))
+    project.environment = [
+        *values.entries(variables, witnesses, project.database.text if project.database else "")
+    ]
+    project.differences += differences.of_variables(variables, project.environment, witnesses)
+    project.directories = django.directories(files, loaded)
+    _add_broker_and_results(project, layout, loaded, witnesses)
+
+
+def _signs_of_database(
+    project: Project, layout: Layout, variables: Mapping[str, environment.Variable], witnesses: Witnesses
+) -> Iterator[Stated]:
+    """The texts that may name the project's kind of database, the most telling one first."""
+    if project.seen:
+        yield Stated(project.seen.uses.database, project.modules[0].file)
+    for name, variable in variables.items():
+        for one in () if dotenv_databases.UNUSED.search(name) else witnesses.values_of(variable):
+            is_url = re.match(r"(?!db\+)[\w+]+://", one.text)
+            if is_url or database.part_of(name) in database.ENGINE:
+                yield Stated(one.text.partition("://")[0], one.file)
+    if own := [variable for name, variable in variables.items() if database.part_of(name)]:
+        yield from (process.image for process in layout.deployments.processes if process.image)
+        if not any("sqlite" in variable.default for variable in own):
+            names = project.installation.required_names(layout.files, layout.home)
+            drivers = sorted(filter(database.DRIVER.fullmatch, names))
+            yield Stated(" ".join(drivers), listing_of(layout, project.installation))
+
+
+def _add_broker_and_results(
+    project: Project, layout: Layout, loaded: Sequence[PurePosixPath], witnesses: Witnesses
+) -> None:
+    """Record in `project` whether it needs Redis as its broker, and where its results go."""
+    files, uses = layout.files, project.seen.uses if project.seen else None
+    with_redis = [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]
+    if uses and uses.broker.startswith("redis") and uses.talks_to_broker:
         # Such code may use what only a connection to Redis has.
-        if seen.uses.talks_to_broker:
-            project.others["stack_broker"] = Stated("redis", project.modules[0].file)
+        with_redis.append(project.modules[0].file)
+    if with_redis:
+        project.others["stack_broker"] = Stated("redis", with_redis[0])
     # Celery prefers this variable, so the backend in the code was never in use.
-    if (backend := deployed.get(differences.BACKEND)) and "://" in backend.text:
+    if (backend := witnesses.deployed.get(differences.BACKEND)) and "://" in backend.text:
         project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)
     # An application that a package creates may get its backend there.
-    elif layout.guessed and results.has_no_backend(files, [*stated, *before]):
-        project.stores_no_results = True
-    project.directories = django.directories(files, loaded)
-    if with_redis := [name for name in loaded if REDIS_AT_BROKER.search(files.text(name))]:
-        project.others["stack_broker"] = Stated("redis", with_redis[0])
+    elif layout.guessed and not (uses and (uses.has_backend or uses.error)):
+        texts = [
+            *map(str.encode, (*witnesses.stated, *witnesses.before)),
+            *map(files.text, loaded if uses else files.python()),
+        ]
+        project.stores_no_results = not any(map(NAMES_BACKEND.search, texts))
 
 
 def _release_packages(project: Project, layout: Layout) -> ReleasePackages:
     return ReleasePackages(
         layout.files, layout.home, project.installation, project.seen.uses if project.seen else Uses()
     )
-
-
-def _add_evidence(
-    project: Project, layout: Layout, loaded: Sequence[PurePosixPath], defaults: Mapping[str, str]
-) -> None:
-    """Record in `project` what shows its needs, and choose the groups and extras that the import has used."""
-    files, release, image = layout.files, _release_packages(project, layout), image_of(layout)
-    copied = dockerfile.copied_programs(files, image.image.file) if image and image.image else {}
-    project.unlisted = release.add_used(loaded)
-    project.evidence = Evidence(files, layout.source, loaded, release.uses, copied, defaults)
-
-
-def _driver(project: Project, layout: Layout, scheme: str) -> str:
-    """The driver to name in the URL of a database, for which a group or an extra may be chosen."""
-    release = _release_packages(project, layout)
-    if scheme:
-        release.add_one_of(database.drivers(scheme, (), release.uses.provided), "")
-    listing = layout.files.decoded(listing_of(layout, project.installation))
-    return database.driver(scheme, release.brought(), listing)
-
-
-def _replace_dotenv_databases(project: Project, layout: Layout, in_dotenv: Mapping[str, Stated]) -> None:
-    """Give each variable by which `.env` names a database the server's address, or ask for a value.
-
-    That file is sent with the code, which may read the variable in a way that no file shows.
-    """
-    files = layout.files
-    local = {**dotenv.read(files, layout.source / ".env"), **in_dotenv}
-    entries = {entry.name: entry for entry in project.environment}
-    given = {name: entry.value.text for name, entry in entries.items() if entry.is_live}
-    for name, scheme in database.of_dotenv(local, given):
-        had = local[name]
-        entries[name] = Entry(name, Stated("", had.file, had.line), values.Kind.OPEN, is_secret=True)
-        if scheme:
-            project.database = project.database or Stated(scheme, had.file)
-            address = database.address(scheme, had.text, _driver(project, layout, scheme))
-            entries[name] = Entry(name, Stated(address, had.file, had.line))
-    project.environment = [entries[name] for name in sorted(entries)]
-
-
-def _values_before(layout: Layout, starts: Sequence[Start], *, has_loaded_dotenv: bool) -> dict[str, Stated]:
-    """The variables that the project's processes were given: by its deployment, or from `.env` as by `dev`.
-
-    Where the project has no such file of values, its examples stand for one.
-    """
-    files, folders = layout.files, (layout.source, *layout.source.parents)
-    found = {name: value for start in starts for name, value in start.command.environment.items()}
-    if has_loaded_dotenv:
-        return found
-    found = next(filter(None, (dotenv.read(files, folder / ".env") for folder in folders)), {}) | found
-    has_file = any(value.is_private for value in found.values())
-    return found if has_file else dotenv.examples(files, layout.source) | found

@@ -1,11 +1,10 @@
-"""Finds values for an application's environment variables among those of the stack."""
+"""Finds the environment variables that get a value of the stack's own: its servers' addresses, or a key."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Container, Mapping
 
-from rabbitry.detect.environment import COMPUTED, Variable
 from rabbitry.detect.yaml_text import Template
 
 # Variables that every application gets, and those that only Django projects get in addition.
@@ -15,33 +14,26 @@ GIVEN_TO_DJANGO = {"DJANGO_SETTINGS_MODULE", "SECRET_KEY"}
 # The application may empty the database that it gets for anything but its results.
 BROKER, BACKEND, OWN = "stack_app_broker_url", "stack_app_backend_url", "stack_app_redis_url"
 SECRET = re.compile(r"(?:(?:DJANGO|FLASK|APP)_)?SECRET_KEY")
-# What the name of a variable, or else its example or default, has if it is about one of the stack's servers.
+# What the name of a variable, or else the scheme of its value, has if it is about one of the stack's servers.
 NAMES = {
     BACKEND: re.compile(r"RESULT_BACKEND|CELERY_BACKEND"),
     BROKER: re.compile(r"(?<!MQTT_)(?<!KAFKA_)BROKER|RABBIT|AMQP"),
+    OWN: re.compile(r"REDIS|VALKEY"),
 }
-REDIS = re.compile(r"REDIS|VALKEY")
 SCHEMES = {"amqp": BROKER, "amqps": BROKER, "pyamqp": BROKER, "redis": OWN, "rediss": OWN}
-# Names that get an address even if nothing else speaks for it. Others may turn an optional feature on.
+# Names that get an address even if it has no value on the developer's machine. Others may turn a feature on.
 USUAL = re.compile(r"(CLOUD)?(CELERY|BROKER|RABBIT|AMQP|REDIS|RESULT)[A-Z_]*")
 # Endings of names for a whole URL, and {ending: filters that take that part from a URL}.
-WHOLE = re.compile(r"BROKER|RABBITMQ|RABBIT|AMQP|REDIS|BACKEND|URL|URI|DSN")
+WHOLE = re.compile(r"(?!USE_|ENABLE_)(\w+_)?(BROKER|RABBITMQ|RABBIT|AMQP|REDIS|BACKEND|URL|URI|DSN|LOCATION)")
 PARTS = {"HOST": "urlsplit('hostname')", "PORT": "urlsplit('port')", "VHOST": "urlsplit('path') | basename"}
 PARTS |= dict.fromkeys(("HOSTNAME", "SERVER"), PARTS["HOST"])
 PARTS |= dict.fromkeys(("USER", "USERNAME"), "urlsplit('username')")
 PARTS |= dict.fromkeys(("PASS", "PASSWORD", "PWD"), "urlsplit('password')")
 PARTS |= dict.fromkeys(("DB", "DATABASE"), PARTS["VHOST"])
-# {server: {filters of a part that a client needs beside the host: its name}}
-NEEDED_PARTS = {
-    **{server: {PARTS["PASSWORD"]: "password", PARTS["DB"]: "database number"} for server in (BACKEND, OWN)},
-    BROKER: {PARTS["PASSWORD"]: "password", PARTS["VHOST"]: "virtual host or database"},
-}
 
 
-def secret_key(variable: Variable, django: bool) -> Template | None:
-    """A template for the generated secret key if `variable` is the application's SECRET_KEY; else None."""
-    if variable.target != "SECRET_KEY" and not SECRET.fullmatch(variable.name):
-        return None
+def secret_key(django: bool) -> Template:
+    """A template for the application's generated secret key."""
     if django:
         return Template("{{ stack_app_secret_key }}")
     return Template(
@@ -50,81 +42,49 @@ def secret_key(variable: Variable, django: bool) -> Template | None:
     )
 
 
-def addresses(
-    variables: Sequence[Variable], examples: Mapping[str, str], dotenv: Container[str]
-) -> dict[str, tuple[Template, bool]]:
-    """{variable that may hold the broker's or Redis's URL, or a part of it: (its value, whether that is
-    certain)}. The parts of one address are all certain, or none is; they have no value where the whole URL is
-    enough. `examples` are the project's own values, and `dotenv` has the names in a `.env` that it loads.
+def addresses(samples: Mapping[str, str], required: Container[str]) -> dict[str, Template]:
+    """{variable that holds the URL of the broker or of Redis, or a part of it: its value}.
+
+    `samples` has each variable's value on the developer's machine. One that has none there gets an address
+    only if it is `required` or has a usual name. The parts of one address get a value together, or none does.
     """
-    found: dict[str, tuple[Template, bool]] = {}
-    parts: dict[tuple[str, str], list[tuple[Variable, str]]] = {}
-    for variable in variables:
-        name, sample = variable.name.upper(), examples.get(variable.name) or variable.default
+    found: dict[str, Template] = {}
+    parts: dict[tuple[str, str], dict[str, str]] = {}
+
+    def is_wanted(name: str) -> bool:
+        return bool(samples[name] or name in required or USUAL.fullmatch(name))
+
+    for name, sample in samples.items():
         scheme = sample.partition("://")[0] if "://" in sample else ""
-        server = next((server for server, named in NAMES.items() if named.search(name)), "")
-        server = server or (OWN if REDIS.search(name) else SCHEMES.get(scheme, ""))
-        if server and scheme not in SCHEMES and (part := _part(name, sample)):
-            parts.setdefault((server, _family(name)), []).append((variable, part))
-        elif server and (scheme in SCHEMES or _may_be_address(name, sample)):
-            is_whole = scheme in SCHEMES or bool(WHOLE.fullmatch(name.rpartition("_")[2]))
-            found[variable.name] = Template(f"{{{{ {server} }}}}"), is_whole and _is_wanted(variable, sample)
-    whole = {(value, _family(name.upper())) for name, (value, is_certain) in found.items() if is_certain}
-    # Beside the whole URL, further variables of its family are options.
-    found = {name: one for name, one in found.items() if one[1] or (one[0], _family(name)) not in whole}
+        server = next((one for one, named in NAMES.items() if named.search(name)), SCHEMES.get(scheme, ""))
+        if server and not scheme and (part := _part(name, sample)):
+            parts.setdefault((server, _family(name)), {})[name] = part
+        elif server and (scheme in SCHEMES or (not sample and WHOLE.fullmatch(name) and is_wanted(name))):
+            found[name] = Template(f"{{{{ {server} }}}}")
+    whole = {_family(name) for name in found}
     for (named, family), own in parts.items():
         # Whatever its name says, an address with this port is one of Redis.
-        ports = (examples.get(one.name) or one.default for one, part in own if part == PARTS["PORT"])
-        server = OWN if named == BROKER and "6379" in ports else named
-        hosts = [variable for variable, part in own if part == PARTS["HOST"]]
+        server = OWN if named == BROKER and "6379" in map(samples.get, own) else named
+        hosts = [name for name, part in own.items() if part == PARTS["HOST"]]
         # Parts cannot stand for the whole URL without a password, and need not if the host has no value.
-        is_unset = hosts and not any(host.default or host.name in dotenv for host in hosts)
-        is_spare = is_unset or PARTS["PASSWORD"] not in (part for _, part in own)
-        is_needed = any(variable.is_needed for variable, _ in own)
-        if is_spare and not is_needed and (f"{{{{ {server} }}}}", family) in whole:
-            found |= {variable.name: (Template(""), False) for variable, _ in own}
-            continue
-        # The host may turn a feature on; without one, the other parts turn nothing on.
-        is_certain = is_needed or not hosts
-        is_certain |= any(_is_wanted(host, examples.get(host.name) or host.default) for host in hosts)
-        found |= {
-            variable.name: (Template(f"{{{{ {server} | {part} }}}}"), is_certain) for variable, part in own
-        }
+        is_spare = PARTS["PASSWORD"] not in own.values() or (hosts and not any(map(samples.get, hosts)))
+        is_used = not (is_spare and family in whole) and (not hosts or any(map(is_wanted, hosts)))
+        if is_used or any(name in required for name in own):
+            found |= {name: Template(f"{{{{ {server} | {part} }}}}") for name, part in own.items()}
     return found
-
-
-def incomplete(values: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """(variable, the parts that no variable gets) for each of the `values` that is only a server's host."""
-    for server, needed in NEEDED_PARTS.items():
-        of_server = {name: value for name, value in values.items() if value.startswith(f"{{{{ {server} |")}
-        for name in (name for name, value in of_server.items() if PARTS["HOST"] in value):
-            given = " ".join(of_server[other] for other in of_server if _family(other) == _family(name))
-            if lacking := [what for part, what in needed.items() if part not in given]:
-                yield name, " or ".join(lacking)
 
 
 def _family(name: str) -> str:
     """What the names of the variables for one address have in common: all up to the server's name."""
-    found = re.match(rf".*?({REDIS.pattern}|RABBIT|AMQP|BROKER|BACKEND)", name.upper())
+    found = re.match(r".*?(REDIS|VALKEY|RABBIT|AMQP|BROKER|BACKEND)", name)
     return found[0] if found else name
 
 
 def _part(name: str, sample: str) -> str:
     """The filters that take from a URL the part that the variable `name` holds; "" if it holds none."""
-    words = name.replace("VIRTUAL_HOST", "VHOST").split("_")
-    if REDIS.search(name) and {"DB", "DATABASE"}.intersection(words) and re.fullmatch(r"[0-9]{1,2}", sample):
+    words, is_redis = name.replace("VIRTUAL_HOST", "VHOST").split("_"), NAMES[OWN].search(name)
+    if is_redis and {"DB", "DATABASE"}.intersection(words) and re.fullmatch(r"[0-9]{1,2}", sample):
         return PARTS["DB"]
-    return "" if words[-1] in ("DB", "DATABASE") and not REDIS.search(name) else PARTS.get(words[-1], "")
-
-
-def _is_wanted(variable: Variable, sample: str) -> bool:
-    """Whether the application uses an address in any case, so that giving one turns no feature on."""
-    is_celerys = variable.target.upper() in ("BROKER", "BROKER_URL", "CELERY_BROKER_URL")
-    return bool(variable.is_needed or sample or is_celerys or USUAL.fullmatch(variable.name.upper()))
-
-
-def _may_be_address(name: str, sample: str) -> bool:
-    """Whether the environment variable `name` with the example value `sample` may hold a server's URL. A
-    switch such as USE_REDIS does not, nor does one with a fixed value such as `django-db`.
-    """
-    return not name.startswith(("USE_", "ENABLE_")) and (not sample or COMPUTED in sample or "${" in sample)
+    # A host with its port has another form than the stack's.
+    is_other = ":" in sample and PARTS.get(words[-1]) == PARTS["HOST"]
+    return "" if is_other or (words[-1] in ("DB", "DATABASE") and not is_redis) else PARTS.get(words[-1], "")

@@ -5,8 +5,7 @@ from __future__ import annotations
 import math
 import os
 import re
-import shlex
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import PurePosixPath
 
@@ -76,13 +75,10 @@ def find(
     for process in sorted(others, key=lambda process: process.turn or math.inf):
         for command in (*process.build, *process.commands):
             is_awaited = bool(process.turn) and command in process.commands
-            words = _words(site, command) or (_installed_program(site, command) if is_awaited else ())
+            words = _words(site, command)
             if not words or web.is_server(command) or "celery" in command.words:
                 continue
             if words[:3] == DJANGO and (words[3] in CHECKS or "--check" in words) and "-c" not in words:
-                continue
-            # A README shows all kinds of commands; only its migrations are asked about.
-            if command.file.stem.lower() == "readme" and "upgrade" not in words:
                 continue
             if server and words[0] == "python" and server.application == _file_run(site, words):
                 continue
@@ -108,13 +104,6 @@ def find(
                     Step(words, command.where, (is_meant or name == BUILDS[0]) and command.is_certain)
                 )
     steps.build = _with_collectstatic_in_its_place(steps.build)
-    programs = {command.program for command in steps.commands}
-    if (
-        "alembic" not in programs
-        and not any("upgrade" in step.words for step in steps.release)
-        and not declared
-    ):
-        steps.release += _migrations(site)
     return steps
 
 
@@ -133,26 +122,6 @@ def _with_collectstatic_in_its_place(build: Sequence[Step]) -> list[Step]:
         return others
     options = [word for word in build[at].words[4:] if word not in ("--noinput", "--no-input")]
     return [*others[:at], Step((*COLLECT, "--noinput", *options), build[at].where, True), *others[at:]]
-
-
-def _migrations(site: Site) -> Iterator[Step]:
-    """The command for each configuration of Alembic in the source, to be asked about."""
-    for file in sorted(name for name in site.files.names if name.name == "alembic.ini"):
-        if not file.is_relative_to(site.source):
-            continue
-        folder, upgrade = file.parent.relative_to(site.source), ("upgrade", "head")
-        named = re.search(r"(?m)^script_location *= *(\S+)", site.files.decoded(file))
-        if named and not any(name.name == "env.py" for name in site.files.names):
-            continue
-        if not folder.parts:
-            yield Step(("alembic", *upgrade), str(file))
-        elif not named and "flask-migrate" in site.packages:
-            yield Step(("flask", "db", "upgrade", "-d", str(folder)), str(file))
-        elif named and site.files.has(file.parent / named[1] / "env.py"):
-            # Alembic takes that path from the working directory.
-            yield Step(("sh", "-c", f"cd {shlex.quote(str(folder))} && alembic upgrade head"), str(file))
-        else:
-            yield Step(("alembic", "-c", str(folder / file.name), *upgrade), str(file))
 
 
 def _may_last(process: Process, command: Command) -> bool:
@@ -192,16 +161,6 @@ def _declared(site: Site, process: Process) -> list[Step]:
         for command in process.commands
         for words in [_words(site, command)]
     ]
-
-
-def _installed_program(site: Site, command: Command) -> tuple[str, ...]:
-    """The words of a command whose program has the name of one of the project's packages, such as `yoyo` of
-    yoyo-migrations; else ().
-    """
-    text = " ".join(command.words[1:])
-    is_installed = any(name.partition("-")[0] == command.program for name in site.packages)
-    is_plain = command.program != "python" and "$" not in text and not may_be_secret("", text)
-    return (command.program, *command.words[1:]) if is_installed and is_plain else ()
 
 
 def _words(site: Site, command: Command) -> tuple[str, ...]:

@@ -1,14 +1,20 @@
-"""Decides which value each variable of a project gets, or whether the user is asked for one."""
+"""Decides which value each variable of a project gets, or whether the user is asked for one.
+
+A variable gets a value only if that is the stack's own, or if the project states it for production.
+"""
 
 from __future__ import annotations
 
 import enum
 import re
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass, replace
-from pathlib import PurePosixPath
+from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import is_secret, may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import (
+    may_be_secret,
+    without_logins,
+)
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import open_variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import (
     development_values,
@@ -16,32 +22,38 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import (
 )
 
 from rabbitry.detect import database, stack_values
-from rabbitry.detect.deployment import dotenv
 from rabbitry.detect.deployment.dotenv import EXAMPLE
 from rabbitry.detect.deployment.process import Stated
-from rabbitry.detect.environment import COMPUTED, Variable
-from rabbitry.detect.parsing.source_files import SourceFiles
+from rabbitry.detect.environment import Variable
+from rabbitry.detect.yaml_text import Template
 
 DEBUG = re.compile(r"(\w+_)?DEBUG(_MODE)?")
-DOMAIN = re.compile(r"((APP|DJANGO|SITE)_)?(ALLOWED_HOSTS?|DOMAIN|DOMAIN_NAME)")
+HOSTS = re.compile(r"(\w+_)?ALLOWED_HOSTS?")
 OPAQUE = re.compile(r"(UR[LI]|ID)S?$", re.I)
-# {setting: folder beside the code} for a variable whose default is a path in a container.
-FOLDERS = {"MEDIA_ROOT": "media", "STATIC_ROOT": "staticfiles"}
+# Variables that tell the code that it runs in a container.
+OF_CONTAINER = re.compile("DOCKER|CONTAINER")
+LOCAL = re.compile(r"\b(localhost|127\.0\.0\.1|host\.docker\.internal)\b")
+PATH = re.compile(r"(sqlite[\w+]*:///|file://)?/")
+# Values whose form shows that they are no secret: an address up to its database, a path, a switch, a number.
+EVIDENT = re.compile(r"[\w+]+://[^/]*(/+\w*)?|(sqlite:/*)?/[\w./-]*|localhost|(?i:true|false)|\d{1,5}")
 
 
 class Kind(enum.Enum):
     """Whether an environment variable's value was found or is left to the user, as its comment says."""
 
     FOUND = "from"
+    ANSWERED = "your answer, in place of"
     DOMAIN = "your domain,"
     NEEDED = open_variables.NEEDED
     OPEN = open_variables.OPEN
+    SECOND = open_variables.SECOND
     DEVELOPMENT = open_variables.DEVELOPMENT
     SENT = "replaces the value of"
-    ADDRESS = "if it is for this server,"
-    DOTENV = "only in .env,"
     PERHAPS = "perhaps needed,"
     LEFT_OUT = "left out,"
+
+
+QUESTIONS = (Kind.NEEDED, Kind.OPEN, Kind.SECOND, Kind.DEVELOPMENT, Kind.SENT)
 
 
 @dataclass(frozen=True)
@@ -56,188 +68,169 @@ class Entry:
 
     @property
     def is_live(self) -> bool:
-        return self.kind in (Kind.FOUND, Kind.DOMAIN)
+        return self.kind in (Kind.FOUND, Kind.ANSWERED, Kind.DOMAIN)
 
 
 @dataclass(frozen=True)
 class Witnesses:
-    """What a project says about its variables outside of its code.
+    """What a project in the folder `root` says about its variables outside of its code.
 
-    `deployed` are the values of a deployment that is not for development, `stated` these and all examples,
-    `own` those of a `.env` that its code loads. `hosts` are the names of its containers,
-    `scheme` and `driver` are those of its database. `before` are the values that its processes had without
-    loading them, and `quoted` those of their names that stand in quotes in its code. `working` are those
-    that its import has read from the user's shell.
+    `deployed` are the values of a deployment that is not for development, and `stated` these and all
+    examples. `sent` are those of the `.env` files that a server gets too, and `own` those of them that the
+    code loads. `before` are the values that its processes had without loading them. `hosts` are the names of
+    its containers, and `imported` the files that an import has run to its end.
     """
 
+    root: Path
     deployed: Mapping[str, Stated]
     stated: Mapping[str, Stated]
-    own: Mapping[str, str]
-    hosts: frozenset[str]
-    django: bool
-    scheme: str
-    driver: str
+    sent: Mapping[str, Stated]
+    own: Mapping[str, Stated]
     before: Mapping[str, Stated]
-    quoted: frozenset[str]
-    working: Mapping[str, str]
+    hosts: Set[str]
+    imported: Set[str]
+    django: bool
+
+    def values_of(self, variable: Variable) -> list[Stated]:
+        """The values that the project shows for a variable; the first is the one that it had."""
+        had = (one.get(variable.name) for one in (self.before, self.own, self.sent, self.stated))
+        return [one for one in (*had, variable.stating(variable.default)) if one and one.text]
+
+    def names_container(self, name: str, text: str) -> bool:
+        """Whether the value `text` of the variable `name` is the address of one of the containers."""
+        host = re.sub(r"^[\w+]+://(.*@)?|[:/].*", "", text)
+        return host in self.hosts and bool(host != text or re.search("HOST|SERVER", name))
 
 
-def entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Entry]:
+def entries(variables: Mapping[str, Variable], witnesses: Witnesses, scheme: str) -> Iterator[Entry]:
     """An Entry of stack_app_environment for each environment variable that needs one, sorted by name.
-    `variables` are those that the code reads; `witnesses` has the values in deployment and `.env` files.
+    `variables` are those that the code reads, and `scheme` is that of its database, or "".
     """
-    for entry in _entries(variables, witnesses):
-        is_asked = entry.kind in (Kind.NEEDED, Kind.OPEN, Kind.DOTENV)
-        is_asked |= entry.kind == Kind.PERHAPS and is_secret(entry.name)
-        yield replace(entry, is_secret=is_asked and _may_be_secret(entry.name, witnesses))
-
-
-def _may_be_secret(name: str, witnesses: Witnesses) -> bool:
-    """Whether the value of the variable `name` may be a secret: it may, unless the project shows a harmless
-    one. An example shows nothing about an address or an identifier, in which it leaves the secret out.
-    """
-    stated = [one for one in (witnesses.before.get(name), witnesses.stated.get(name)) if one and one.text]
-    is_telling = not OPAQUE.search(name)
-    texts = [one.text for one in stated if is_telling or not EXAMPLE.search(one.file.name)]
-    texts += [witnesses.own[name]] if name in witnesses.own else []
-    return is_secret(name) or not texts or any("$" in text or may_be_secret(name, text) for text in texts)
-
-
-def _entries(variables: Sequence[Variable], witnesses: Witnesses) -> Iterator[Entry]:
     given = stack_values.GIVEN | (stack_values.GIVEN_TO_DJANGO if witnesses.django else set())
-    read = {variable.name: variable for variable in variables}
-    examples = {name: stated.text for name, stated in witnesses.stated.items()}
-    addresses = stack_values.addresses(variables, {**examples, **witnesses.working}, witnesses.own)
-    for name in sorted({*read, *witnesses.stated, *witnesses.before} - given):
-        if not re.fullmatch(r"[A-Za-z_][A-Za-z0-9_]*", name):
-            continue
+    read = {name: variable for name, variable in variables.items() if name not in given}
+    samples = {name: "".join(one.text for one in witnesses.values_of(read[name])[:1]) for name in read}
+    addresses = stack_values.addresses(samples, {name for name in read if read[name].is_required})
+    addresses |= database.addresses(samples, scheme) if scheme else {}
+    second, unfit = {*_second(addresses, samples)}, _unfit(witnesses)
+    for name in sorted({*read, *unfit, *witnesses.stated, *witnesses.before} - given):
         variable, stated = read.get(name), witnesses.stated.get(name) or witnesses.before.get(name)
-        address, is_certain = addresses.get(name, (None, False))
-        entry = _live(variable, witnesses, address if is_certain else address and "") if variable else None
-        if variable and (mode := _development_mode(variable, entry, witnesses)):
-            yield Entry(name, mode, Kind.DEVELOPMENT)
-        elif entry:
+        if variable and name in second:
+            is_ours = database.ADDRESS not in addresses[name]
+            offered = variable.stating(addresses[name]) if is_ours else _example(variable, witnesses)
+            yield Entry(name, offered, Kind.SECOND, is_secret=not is_ours)
+        elif variable and (entry := _live(variable, witnesses, addresses.get(name))):
             yield entry
-        elif variable and witnesses.scheme and database.chooses_sqlite(variable):
-            yield Entry(name, Stated("", variable.file, variable.line), Kind.NEEDED)
-        elif variable and (variable.is_needed or variable.may_be_needed) and name not in witnesses.own:
-            kind = Kind.NEEDED if variable.is_needed or name in witnesses.working else Kind.PERHAPS
-            yield Entry(name, Stated(_sample(name, stated), variable.file, variable.line), kind)
-        elif variable and variable.is_needed:
-            yield Entry(name, Stated("", variable.file, variable.line), Kind.DOTENV)
-        elif variable and address:
-            yield Entry(name, Stated(address, variable.file, variable.line), Kind.ADDRESS)
-        elif variable and address is None and _has_public_secret(variable, witnesses):
-            yield Entry(name, Stated("", variable.file, variable.line), Kind.NEEDED)
-        elif address is None and (had := _lost_value(name, variable, witnesses)):
-            yield Entry(name, Stated(_sample(name, had), had.file, had.line), Kind.OPEN)
+        elif name in unfit:
+            yield unfit[name]
+        elif variable and (kind := _question(variable, witnesses, scheme)):
+            yield Entry(name, _example(variable, witnesses), kind, _may_be_secret(variable, kind, witnesses))
         # What a script sets and no code reads is mostly that script's own variable.
-        elif stated and (variable or stated.file.suffix != ".sh"):
-            yield Entry(name, Stated(_sample(name, stated), stated.file, stated.line), Kind.LEFT_OUT)
+        elif stated and name.isidentifier() and (variable or stated.file.suffix != ".sh"):
+            yield Entry(name, replace(stated, text=_shown(name, stated)), Kind.LEFT_OUT)
 
 
-def _lost_value(name: str, variable: Variable | None, witnesses: Witnesses) -> Stated | None:
-    """The value that the code got for the variable `name`, if a server would give it another one."""
-    had = witnesses.before.get(name)
-    if not had or not (variable or name in witnesses.quoted) or DEBUG.fullmatch(name):
-        return None
-    # An example leaves out the values that are somebody's own.
-    is_default = variable and had.text == variable.default and (had.text or not EXAMPLE.search(had.file.name))
-    return None if is_default or had.text == witnesses.own.get(name) else had
+def _second(addresses: Mapping[str, Template], samples: Mapping[str, str]) -> Iterator[str]:
+    """The variables that would get the same address as another, whose value differs for the developer."""
+    first: dict[str, str] = {}
+    for name in sorted(addresses, key=lambda name: (not stack_values.USUAL.fullmatch(name), len(name), name)):
+        value, own = re.sub(r" \| regex_replace\(.*\)", "", addresses[name]), database.place(samples[name])
+        if own and first.setdefault(value, own) != own:
+            yield name
 
 
-def _development_mode(variable: Variable, live: Entry | None, witnesses: Witnesses) -> Stated | None:
-    """The value for development that a server would get from the `live` entry, or else as the default."""
-    value = live.value if live else Stated(variable.default, variable.file, variable.line)
-    is_used = live or variable.name not in witnesses.own
-    return value if is_used and development_values.is_for_development(variable.name, value.text) else None
+def _unfit(witnesses: Witnesses) -> dict[str, Entry]:
+    """An entry for each known secret or mode for development in a `.env` that is sent with the code."""
+    found = {}
+    for file in sorted({one.file for one in witnesses.sent.values()}):
+        texts = {name: one.text for name, one in witnesses.sent.items() if one.file == file}
+        for name, known_from in development_values.of_dotenv(witnesses.root / file, texts).items():
+            value = replace(witnesses.sent[name], text="" if known_from else texts[name])
+            found[name] = Entry(name, value, Kind.SENT, is_secret=bool(known_from))
+    return found
 
 
-def _has_public_secret(variable: Variable, witnesses: Witnesses) -> bool:
-    """Whether a secret would keep the default that stands in the code."""
-    name, default = variable.name, variable.default
-    is_known = COMPUTED not in default and development_values.is_secret_value(name, default)
-    is_replaced = bool(default) and is_secret(name) and name in witnesses.deployed
-    return (is_known or is_replaced) and name not in witnesses.own
+def _live(variable: Variable, witnesses: Witnesses, address: Template | None) -> Entry | None:
+    """The Entry of a variable whose value the stack or a deployment file gives; else None."""
+    name, deployed = variable.name, witnesses.deployed.get(variable.name)
+    had = "".join(one.text for one in witnesses.values_of(variable)[:1])
+    unasked = witnesses.sent[name].text if name in witnesses.sent else variable.default
+    if address or stack_values.SECRET.fullmatch(name) or variable.setting == "SECRET_KEY":
+        return Entry(name, variable.stating(address or stack_values.secret_key(witnesses.django)))
+    if DEBUG.fullmatch(name):
+        is_on = variable.is_required or not {unasked.lower(), had.lower()}.isdisjoint(development_values.ON)
+        off = {"True": "False", "False": "False", "true": "false", "false": "false"}.get(unasked or had, "0")
+        return Entry(name, variable.stating(off)) if is_on else None
+    if deployed and name not in witnesses.own and _holds_on_hosts(name, deployed, witnesses):
+        return Entry(name, deployed)
+    is_hosts = HOSTS.fullmatch(name) or variable.setting == "ALLOWED_HOSTS"
+    if is_hosts and name not in witnesses.own and "*" not in variable.default:
+        # The stack's checks ask the web server by this name.
+        local = variable.default if "localhost" in variable.default else "localhost"
+        return Entry(name, variable.stating('["localhost"]' if had.startswith("[") else local), Kind.DOMAIN)
+    return None
 
 
-def with_sent_values(
-    found: Sequence[Entry],
-    files: SourceFiles,
-    source: PurePosixPath,
-    opened: Set[PurePosixPath],
-    *,
-    django: bool,
-) -> list[Entry]:
-    """The entries `found`, and one for each known secret or mode for development in a `.env` of the folder
-    `source`. Such a file is sent with the code, which may load it in a way that no file shows. The same goes
-    for the files of variables that the import has `opened`.
-    """
-    by_name = {entry.name: entry for entry in found}
-    unasked = (Kind.DOTENV, Kind.PERHAPS, Kind.LEFT_OUT)
-    settled = {entry.name for entry in found if entry.kind not in unasked} | stack_values.GIVEN
-    settled |= stack_values.GIVEN_TO_DJANGO if django else set()
-    folders = {folder for name in files.python() for folder in name.parents if folder.is_relative_to(source)}
-    for path in sorted({folder / name for folder in folders for name in dotenv_databases.LOADED} | opened):
-        had = dotenv.read(files, path) if path in files.names else {}
-        texts = {name: one.text for name, one in had.items() if name not in settled}
-        for name, known_from in development_values.of_dotenv(files.root / path, texts).items():
-            value = replace(had[name], text="") if known_from else had[name]
-            by_name[name] = Entry(name, value, Kind.SENT, is_secret=bool(known_from))
-    return [by_name[name] for name in sorted(by_name)]
-
-
-def _sample(name: str, stated: Stated | None) -> str:
-    """The project's value `stated` for the variable `name`, to show in a comment; "" if it may be secret."""
-    is_shown = stated and (not stated.is_private or EXAMPLE.search(stated.file.name))
-    return stated.text if stated and is_shown and not may_be_secret(name, stated.text) else ""
-
-
-def _live(variable: Variable, witnesses: Witnesses, address: str | None) -> Entry | None:
-    """The Entry of a variable whose value the stack or a deployment file gives; else None. `address` is None
-    unless the variable is about a server of the stack.
-    """
-    name, stated, own = variable.name, witnesses.stated.get(variable.name), witnesses.own
-    example, kind = stated.text if stated else "", Kind.FOUND
-    value = (
-        stack_values.secret_key(variable, witnesses.django)
-        or address
-        or (witnesses.scheme and database.value(variable, witnesses.scheme, example, witnesses.driver))
-    )
-    if not value and DEBUG.fullmatch(name):
-        if variable.is_needed or own.get(name, variable.default).lower() in development_values.ON:
-            value = off_like(own.get(name) or variable.default or example)
-    elif not value and name not in own:
-        if DOMAIN.fullmatch(name) or variable.target == "ALLOWED_HOSTS":
-            value, kind = _local_names(variable, example), Kind.DOMAIN
-        elif variable.target in FOLDERS and (variable.default or example).startswith("/"):
-            value = FOLDERS[variable.target]
-        elif address is None and name in witnesses.deployed and _holds_on_hosts(name, witnesses):
-            return Entry(name, witnesses.deployed[name])
-    return Entry(name, Stated(value, variable.file, variable.line), kind) if value else None
-
-
-def off_like(sample: str) -> str:
-    """The value that turns a switch off, in the style of its value `sample`."""
-    return {"True": "False", "False": "False", "true": "false", "false": "false"}.get(sample, "0")
-
-
-def _local_names(variable: Variable, example: str) -> str:
-    """A value with localhost for an allowed-hosts or domain variable; "" if its default will do."""
-    is_list = "HOST" in variable.name or variable.target == "ALLOWED_HOSTS"
-    if not variable.is_needed and (not is_list or "*" in variable.default):
-        return ""
-    if is_list and "localhost" in variable.default and not re.search(r"[*$…]", variable.default):
-        return variable.default
-    return '["localhost"]' if example.startswith("[") else "localhost"
-
-
-def _holds_on_hosts(name: str, witnesses: Witnesses) -> bool:
-    """Whether a deployment's value for the variable `name` is known, no secret, and not a container's."""
-    text = witnesses.deployed[name].text
-    if witnesses.deployed[name].is_private or "$" in text or may_be_secret(name, text):
+def _holds_on_hosts(name: str, deployed: Stated, witnesses: Witnesses) -> bool:
+    """Whether a deployment's value is known, no secret, and neither for development nor a container's."""
+    text = deployed.text
+    if deployed.is_private or "$" in text or may_be_secret(name, text) or OF_CONTAINER.search(name):
         return False
-    host = re.sub(r"^\w+://|[:/].*", "", text)
-    is_container = host in witnesses.hosts and (host != text or re.search("HOST|SERVER", name))
-    is_path = text.startswith("/") and "URL" not in name
-    return not (is_container or is_path or re.search("DOCKER|CONTAINER", name))
+    is_place = (
+        LOCAL.search(text)
+        or re.search("(REDIS|RABBITMQ)_PORT", name)
+        or (PATH.match(text) and not (text[0] == "/" and "URL" in name))
+    )
+    return not (
+        is_place or witnesses.names_container(name, text) or development_values.is_for_development(name, text)
+    )
+
+
+def _question(variable: Variable, witnesses: Witnesses, scheme: str) -> Kind | None:
+    """Why the user is asked for a variable that gets no value; None if it will be as for the developer."""
+    name, default, had = variable.name, variable.default, witnesses.before.get(variable.name)
+    sent = witnesses.sent[name].text if name in witnesses.sent else ""
+    if DEBUG.fullmatch(name) or (OF_CONTAINER.search(name) and not variable.is_required):
+        return None
+    is_local = LOCAL.search(sent) or witnesses.names_container(name, sent)
+    chooses_sqlite = scheme and database.part_of(name) in database.ENGINE and "sqlite" in (sent or default)
+    if is_local or chooses_sqlite or dotenv_databases.ADDRESS.match(sent):
+        return Kind.OPEN
+    if name in witnesses.own and (not had or had.text == sent):
+        return None
+    if any(development_values.is_for_development(name, text) for text in (default, had.text if had else "")):
+        return Kind.DEVELOPMENT
+    if variable.is_required and not had and str(variable.file) in witnesses.imported:
+        return Kind.PERHAPS
+    if variable.is_required or development_values.is_secret_value(name, default):
+        return Kind.NEEDED
+    # An example leaves out the values that are somebody's own.
+    differs = had and (had.text != default or (not had.text and EXAMPLE.search(had.file.name)))
+    is_folder = (
+        name.endswith(("_ROOT", "_DIR")) and default.startswith("/") and not default.startswith("/tmp")
+    )
+    return Kind.OPEN if differs or is_folder or witnesses.names_container(name, default) else None
+
+
+def _example(variable: Variable, witnesses: Witnesses) -> Stated:
+    """The value that a variable had, as far as it may be shown, and where that stands."""
+    had = next(iter(witnesses.values_of(variable)), variable.stating(""))
+    return replace(had, text=_shown(variable.name, had))
+
+
+def _shown(name: str, stated: Stated) -> str:
+    """The value `stated` of the variable `name` without a login; "" if it may still be a secret."""
+    text = without_logins(stated.text)
+    is_open = not stated.is_private or EXAMPLE.search(stated.file.name) or EVIDENT.fullmatch(text)
+    return text if is_open and not may_be_secret(name, text) else ""
+
+
+def _may_be_secret(variable: Variable, kind: Kind, witnesses: Witnesses) -> bool:
+    """Whether the value that is asked for may be a secret: it may, unless the project shows a harmless one.
+    An example shows nothing about an address or an identifier, in which it leaves the secret out.
+    """
+    name, values = variable.name, witnesses.values_of(variable)
+    texts = [one.text for one in values if not (OPAQUE.search(name) and EXAMPLE.search(one.file.name))]
+    is_hidden = any("$" in text or may_be_secret(name, text) for text in texts)
+    if kind in (Kind.DEVELOPMENT, Kind.PERHAPS):
+        return kind == Kind.PERHAPS and bool(development_values.SECRET.fullmatch(name))
+    return bool(development_values.SECRET.fullmatch(name) or not texts or is_hidden)

@@ -23,8 +23,6 @@ OPTIONS = {
 }
 # The options that other variables stand for.
 COMMON = ("-A", "--app", "-B", "--beat", "--scheduler")
-# An option of `celery multi` for some of its nodes, as `-Q:fast` or `--queues:1-3,slow=mails`.
-OF_NODES = re.compile(r"(?P<option>--?[\w-]+):(?P<nodes>[^=]+)(?:=(?P<value>.*))?")
 DJANGO_SCHEDULER = "django_celery_beat.schedulers:DatabaseScheduler"
 
 
@@ -44,7 +42,7 @@ class Worker:
 
 def is_worker(command: Command) -> bool:
     """Whether a command starts a worker."""
-    return command.program == "celery" and not {"worker", "multi"}.isdisjoint(_arguments(command))
+    return command.program == "celery" and "worker" in _arguments(command)
 
 
 def is_beat(command: Command) -> bool:
@@ -75,45 +73,15 @@ def workers(deployments: Deployments, first: Start) -> list[Worker]:
     found: dict[str, Worker] = {}
     for start in deployments.starts(is_worker):
         if start.process in together and application(start.command) == application(first.command):
-            for node, command in _nodes(start.command).items():
-                name = re.sub(r"[^a-z0-9]+", "-", (node or start.process.name.text).lower()).strip("-")
-                name = re.sub(r"(^|-)(celery|worker|celeryworker)(?=-|$)", "", name).strip("-")
-                name = name if re.fullmatch(r"[a-z][a-z0-9-]{0,30}", name) else "default"
-                if name in [worker.name for worker in found.values()]:
-                    name = f"worker-{len(found) + 1}"
-                keys = _keys(replace(start, command=command))
-                found.setdefault(command.option("-Q", "--queues"), Worker(name, start.command, keys))
+            name = re.sub(r"[^a-z0-9]+", "-", start.process.name.text.lower()).strip("-")
+            name = re.sub(r"(^|-)(celery|worker|celeryworker)(?=-|$)", "", name).strip("-")
+            name = name if re.fullmatch(r"[a-z][a-z0-9-]{0,30}", name) else "default"
+            if name in [worker.name for worker in found.values()]:
+                name = f"worker-{len(found) + 1}"
+            found.setdefault(
+                start.command.option("-Q", "--queues"), Worker(name, start.command, _keys(start))
+            )
     return [*found.values()]
-
-
-def _nodes(command: Command) -> dict[str, Command]:
-    """{node: the command with the options for that node} for `celery multi`; else {"": the command}."""
-    if "multi" not in _arguments(command):
-        return {"": command}
-    after = command.words[command.words.index("multi") + 1 :]
-    # Only a short option takes the next word as its value.
-    pairs = zip(("", *after), after, strict=False)
-    names = [word for before, word in pairs if word[:1] != "-" and not re.fullmatch(r"-\w(:.*)?", before)][1:]
-    if len(names) == 1 and re.fullmatch(r"[0-9]{1,2}", names[0]):
-        names = [str(number + 1) for number in range(int(names[0]))]
-    nodes = {}
-    for number, name in enumerate(names or [""], 1):
-        shared, own = [command.words[0]], []
-        for word, following in zip(command.words[1:], (*command.words[2:], ""), strict=True):
-            if not (found := OF_NODES.fullmatch(word)):
-                shared.append(word)
-            elif any(_is_node(part, name, number) for part in found["nodes"].split(",")):
-                own += [found["option"], found["value"] or following]
-        # A node's own options win.
-        nodes[name] = replace(command, words=(*shared, *own))
-    return nodes
-
-
-def _is_node(part: str, name: str, number: int) -> bool:
-    """Whether a part of an option of `celery multi` means a node, by its name, its number or a range."""
-    if found := re.fullmatch(r"([0-9]{1,9})(?:-([0-9]{1,9}))?", part):
-        return int(found[1]) <= number <= int(found[2] or found[1])
-    return part == name
 
 
 def scheduler(deployments: Deployments) -> Stated | None:
@@ -131,16 +99,15 @@ def _arguments(command: Command) -> list[str]:
 
 
 def _keys(start: Start) -> dict[str, str | int | list[str]]:
-    """The settings for stack_workers, such as `queues` and `pool`, from the options of a worker's command. A
-    command from a README gives only its queues, as its `--pool` is usually meant for Windows.
+    """The settings for stack_workers, such as `queues` and `pool`, from the options of a worker's command.
+    One for development with `--pool solo` gives only its queues, as that pool is meant for a debugger.
     """
     given = {key: start.command.option(*names) for key, names in OPTIONS.items()}
     queues, pool, scale = (given.pop(key) for key in ("queues", "pool", "autoscale"))
     keys: dict[str, str | int | list[str]] = {}
     if queues:
         keys["queues"] = list(dict.fromkeys(re.findall(r"[^,\s]+", queues)))
-    is_readme = start.command.file.name.lower().startswith("readme")
-    if is_readme or (start.process.stage >= Stage.DEVELOPMENT and pool == "solo"):
+    if start.process.stage >= Stage.DEVELOPMENT and pool == "solo":
         return keys
     is_prefork = pool not in POOLS[1:]
     for key, number in given.items():

@@ -7,13 +7,18 @@ from rabbitry.dev import first_worker
 from rabbitry.dev.as_it_is import AsItIs
 from rabbitry.errors import StackError
 
-# Celery has an application `default` in any process. A thread of the project must not delay the end.
+# Celery has an application `default` in any process, which counts once it has tasks.
+# A thread of the project must not delay the end.
 PROGRAM = """\
 import os, sys
 from celery import Celery
 from celery.app.utils import find_app
 app = find_app(sys.argv[1])
-os._exit(0) if isinstance(app, Celery) and app.main != "default" else sys.exit("it has no Celery application")
+if isinstance(app, Celery) and app.main == "default":
+    app.loader.import_default_modules()
+if isinstance(app, Celery) and (app.main != "default" or any(name[:7] != "celery." for name in app.tasks)):
+    os._exit(0)
+sys.exit("it has no Celery application")
 """
 
 

@@ -7,12 +7,14 @@ import os
 import tempfile
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.dev_loader import ADDRESSES
 from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing import uses
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import masked, may_be_secret
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 
 from rabbitry import report
@@ -39,14 +41,38 @@ class NotObservedError(Exception):
     """Why the application could not be imported, as the end of a sentence."""
 
 
-def observe(top: Path, project: Project) -> Observation:
-    """Import the application of the project in the folder `top`; raises NotObservedError.
+def as_it_works(top: Path, project: Project, *, with_python: bool = True) -> Project:
+    """The `project` in the folder `top`, read again with what an import of its application shows.
+
+    If its files show no application, the likely modules are tried. Without `with_python`, the virtual
+    environment does not decide the version of Python.
+    """
+    code, why = Development.below(top), "no Celery application was found"
+    named = [(code, project.modules[0].text)] if project.modules else []
+    for candidate, module in named or [(one, one.module) for one in code.candidates()]:
+        try:
+            seen = _observe(top, candidate, module, project.web_modules)
+        except NotObservedError as error:
+            why = str(error)
+            continue
+        if named or seen.uses.is_application:
+            uses = seen.uses
+            basis = (
+                f"imported {counted(len(uses.modules), 'module')} with Python {uses.python} of {seen.venv}"
+            )
+            if uses.error:
+                ended = f"the import has ended early, since `init` does not allow {some(uses.refused)}"
+                basis = f"{ended}; of the rest it could only read the files"
+            uses.python = uses.python if with_python else ""
+            return replace(own_settings.project_in(top, seen, "" if named else module), basis=basis)
+    return replace(project, basis=f"could only read the files, since {why}")
+
+
+def _observe(top: Path, code: Development, module: str, of_web: Sequence[str]) -> Observation:
+    """Import the application `module` as the developer runs it; raises NotObservedError.
 
     An import that has ended at something that it was refused counts as far as it came.
     """
-    if not project.modules:
-        raise NotObservedError("no Celery application was found")
-    code, module = Development.below(top), project.modules[0].text
     try:
         venv = own_venv(code.folder, top=top) or _built_by_dev(top)
         shell = variables.users_own(os.environ)
@@ -54,14 +80,13 @@ def observe(top: Path, project: Project) -> Observation:
     except StackError as error:
         raise NotObservedError(error.message) from error
     if not venv:
-        raise NotObservedError("no virtual environment was found; activate yours")
+        raise NotObservedError("no virtual environment was found")
     report.note(f"importing `{module}` with {from_here(venv)}; it may not connect, or change a file")
     path = [*map(str, (code.folder, *code.paths)), *filter(None, [shell.get("PYTHONPATH")])]
     ours = own_settings.plain_environment(top / SETTINGS) | {
         "PYTHONPATH": os.pathsep.join(path),
         "PATH": f"{venv}/bin{os.pathsep}{shell.get('PATH', os.defpath)}",
     }
-    of_web = project.web_modules
     given = {**(shell if code.reads_dotenv() else with_dotenv), **ours}
     imported = partial(_imported, venv, code.folder, [module, str(top.resolve())], of_web)
     while (found := imported(given)).error:
@@ -76,7 +101,7 @@ def observe(top: Path, project: Project) -> Observation:
             raise NotObservedError(f"the import of `{module}` has failed with {cause}")
     if (given.keys() - with_dotenv.keys() - ours.keys()) & {*ADDRESSES.values()}:
         # That address was not the project's.
-        found.broker = ""
+        found.broker, found.has_backend = "", True
     return Observation(found, from_here(venv), shell)
 
 

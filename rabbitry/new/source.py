@@ -15,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking im
 from rabbitry import report
 from rabbitry.controller import programs
 from rabbitry.detect.project import Project, read_project
+from rabbitry.dev.observing import as_it_works
 from rabbitry.errors import Fault, StackError
 from rabbitry.new.site_folder import SiteFolder
 
@@ -42,7 +43,7 @@ def read(source: str) -> Source:
     """
     path = Path(os.path.abspath(Path(source).expanduser()))  # noqa: PTH100 - keeps links, which may be changed later
     if path.is_dir():
-        project = read_project(path)
+        project = as_it_works(path, read_project(path), with_python=False)
         return Source(str(project.source), project)
     if path.is_file() and source.endswith(ARCHIVES):
         return Source(str(path), packaged(str(path)).project)

@@ -11,8 +11,8 @@ from ...module_utils.messages.errors import editing
 from ...module_utils.messages.phrases import some
 
 # How `init` marks their comments.
-NEEDED, OPEN, DEVELOPMENT = "needed,", "had a value,", "for development,"
-ASKED = re.compile(rf"""\s*#[\s#]*"?(\w+)"?: .*  # (?:{NEEDED}|{OPEN}|{DEVELOPMENT}) """)
+NEEDED, OPEN, DEVELOPMENT, SECOND = "needed,", "had a value,", "for development,", "a second address,"
+ASKED = re.compile(rf"""\s*#[\s#]*"?(\w+)"?: .*  # (?:{NEEDED}|{OPEN}|{DEVELOPMENT}|{SECOND}) """)
 # Variables are named up to this number.
 MOST = 20
 

@@ -18,9 +18,11 @@ SECRET = re.compile(
 )
 SWITCH = re.compile(r"(?:\w+_)?(?:DEBUG|DEV|DEVELOPMENT|TESTING|ALWAYS_EAGER)(?:_MODE|_ENABLED)?", re.I)
 ON = ("1", "on", "true", "yes")
-# `dev`, `config.DevelopmentConfig`; `local` and `test` mean other things too, unless the name is a mode's.
+# `dev`, `config.DevelopmentConfig`, `local` and `test` mean other things too, unless the name is a mode's.
 FOR_DEVELOPMENT = re.compile(r"(?:\w+[.:])*(?:dev(?:el|elop|elopment)?|debug)_?(?:config|settings)?", re.I)
-MODE = re.compile(r"(?:\w+_)?(?:ENV|ENVIRONMENT|STAGE|CONFIG|CONFIGURATION|SETTINGS)(?:_\w+)?", re.I)
+MODE = re.compile(
+    r"(?:\w+_)?(?:ENV|ENVIRONMENT|STAGE|MODE|CONF|CONFIG|CONFIGURATION|SETTINGS)(?:_\w+)?", re.I
+)
 LOCAL = re.compile(r"(?:\w+[.:])*(?:local|test|testing)_?(?:config|settings)?", re.I)
 # What configures the container of a server, or a tool, unless the project's Python names it.
 OF_OTHERS = re.compile(r"(?:POSTGRES|PGADMIN|MYSQL|MARIADB|MONGO|MINIO|RABBITMQ|REDIS|FLOWER|NODE|VITE)_")
@@ -35,7 +37,7 @@ def is_for_development(name: str, text: str) -> bool:
     """Whether the value `text` of the variable `name` chooses a mode for development."""
     if SWITCH.fullmatch(name):
         return text.lower() in ON
-    is_mode = FOR_DEVELOPMENT.fullmatch(text) or (MODE.fullmatch(name) and LOCAL.fullmatch(text))
+    is_mode = MODE.fullmatch(name) and (FOR_DEVELOPMENT.fullmatch(text) or LOCAL.fullmatch(text))
     return bool(is_mode) and not SECRET.fullmatch(name)
 
 

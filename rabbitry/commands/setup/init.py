@@ -17,8 +17,9 @@ from rabbitry.commands.setup.new import files, unwritable
 from rabbitry.detect import comparison, own_settings
 from rabbitry.detect.parsing.source_files import text_of_file
 from rabbitry.detect.project import Project
-from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
+from rabbitry.detect.summary import summary
 from rabbitry.dev import redis_only
+from rabbitry.dev.observing import as_it_works
 from rabbitry.errors import StackError
 from rabbitry.installation import (
     DEFAULTS,
@@ -165,16 +166,14 @@ def _add(folder: Path, project: Project | None, join: str) -> list[tuple[str, st
     known, own = environment.project, own_settings.stated(folder / SETTINGS)
     if known and known.settings_file.exists() and (known.inventory or not project):
         return [("exists", os.path.relpath(known.settings_file)), *membership.summary(environment, known)]
+    project = project and as_it_works(folder, project, with_python=False)
     decided = own_settings.decided(project, folder) if project else {}
-    omissions = (folder / SETTINGS).with_name(".state") / LEFT_OUT
     rows = [("wrote", shown), *_summary(environment, project, folder)] if project else [("exists", shown)]
     text = own_settings.completed(folder / SETTINGS, decided) if project else text_of_file(folder / SETTINGS)
     rows += own_settings.overruled(folder / SETTINGS, decided, shown)
     if "stack_broker" in decided.keys() - own:
         rows += _choose_broker(environment, decided["stack_broker"], shown)
     record = _record(environment, folder, text, writes=bool(project))
-    if project:
-        write_left_out(project, omissions)
     return [*rows, *membership.summary(environment, record)]
 
 
@@ -182,8 +181,7 @@ def _summary(environment: Environment, project: Project, folder: Path) -> Iterat
     """The rows about a project that joins this machine's stack, whose broker all projects share."""
     settings, stack = folder / SETTINGS, Stack.saved(environment.stack)
     has_rabbitmq = not stack or stack.has_amqp or redis_only.is_on(environment)
-    omissions = settings.with_name(".state") / LEFT_OUT
-    told = summary(project, os.path.relpath(settings), omissions, has_rabbitmq=has_rabbitmq)
+    told = summary(project, os.path.relpath(settings), has_rabbitmq=has_rabbitmq)
     # This machine has the project's programs, paths and addresses, but a release lacks files here too.
     for label, text in (*told, *comparison.rows(project, comparison.files_of(project))):
         yield label, with_paths(text, environment.name, environment.inventory, settings)

@@ -8,15 +8,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
-from rabbitry.ansible.inventory_files import secrets_remark
+from rabbitry.ansible.inventory_files import secrets_path, secrets_remark
+from rabbitry.commands.setup.init_questions import answered
 from rabbitry.commands.setup.new import close_name, name_faults
 from rabbitry.detect import comparison, own_settings
+from rabbitry.detect.decisions import entry_line
 from rabbitry.detect.project import Project
-from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
-from rabbitry.dev.observing import NotObservedError, observe
+from rabbitry.detect.summary import questions, summary
+from rabbitry.detect.values import Kind
+from rabbitry.dev.observing import as_it_works
 from rabbitry.errors import Fault, StackError, editing
 from rabbitry.installation import for_this_installation, read_link
 from rabbitry.projects import membership, secrets_file, servers, sharing
@@ -48,15 +50,25 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     """
     environment = of_servers(folder, name)
     named = _checked(environment, hosts)
-    (project, how), settings = _as_it_works(folder), environment.root / projects.SETTINGS
+    project, settings = (
+        as_it_works(folder, own_settings.project_in(folder)),
+        environment.root / projects.SETTINGS,
+    )
     needs, is_described = comparison.needs_of(project), own_settings.describes_release(settings)
     if not is_described and "stack_app_packages" not in own_settings.stated(settings):
         needs = comparison.install_programs(project, needs)
     installed = stack_variables(user_files.text_of(settings)).get("stack_app_packages", "")
     needs = [need for need in needs if need.get("package") not in re.findall(r"[\w.+-]+", installed)]
-    written = user_files.text_of(settings)
-    secrets = [entry for entry in project.environment if entry.is_secret and not _is_set(entry.name, written)]
-    project = replace(project, environment=[entry for entry in project.environment if not entry.is_secret])
+    written, scheme = user_files.text_of(settings), project.database.text if project.database else ""
+    entries, address = [one for one in project.environment if not _is_set(one.name, written)], ""
+    if not (environment.inventory.exists() or secrets_path(environment).exists()):
+        entries, address = answered(entries, scheme)
+    secrets = [entry for entry in entries if entry.is_secret]
+    # An answer holds for this environment alone.
+    answers = [entry for entry in entries if entry.kind == Kind.ANSWERED and not entry.is_secret]
+    elsewhere = {entry.name for entry in (*secrets, *answers)}
+    shared = [one for one in project.environment if not one.is_secret and one.name not in elsewhere]
+    project = replace(project, environment=shared)
     decided = own_settings.decided(project, folder)
     # Each environment has a database of its own: in the settings, a laptop would migrate that of the servers.
     database = decided.pop(DATABASE, f'{DATABASE}: ""' if DATABASE in own_settings.stated(settings) else "")
@@ -68,22 +80,23 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     if environment.inventory.exists():
         rows += _add_needs(environment.inventory, project, needs)
     else:
-        scheme = project.database.text if project.database else "postgresql"
-        asked = (
-            [*secrets_file.prepare(environment, secrets, database and scheme)] if secrets or database else []
-        )
+        scheme = database and (scheme or "postgresql")
+        asked = [*secrets_file.prepare(environment, secrets, scheme, address)] if secrets or database else []
         # Settings that describe a release already may be in use, so only the new servers get this Python.
         is_open = is_described and project.seen and "stack_app_python" not in own_settings.stated(settings)
         python = decided.get("stack_app_python", "") if is_open else ""
         lines = [secrets_remark(environment) if asked else "", database, python]
+        lines += ["stack_app_environment:", *(f"  {entry_line(one)}" for one in answers)] if answers else []
         own = filter(None, [*lines, *comparison.inventory_lines(needs)])
         text = servers.inventory(folder, name, named, [*own])
         user_files.write(environment.inventory, text.encode())
         rows += [("wrote", shown), *asked, *servers.summary(named)]
-        rows = _with_basis(rows, how)
+        if is_described:
+            still_open = questions([one for one in entries if one.name not in elsewhere])
+            rows += [("note", project.basis), *(("edit", f"{shown}: {one}") for one in still_open)]
         rows += comparison.rows(project, needs)
     # What the user has to do comes last.
-    rows.sort(key=lambda row: {"wrote": 0, "exists": 0, "note": 2, "edit": 3}.get(row[0], 1))
+    rows.sort(key=lambda row: {"wrote": 0, "exists": 0, "note": 2, "not used": 3, "edit": 4}.get(row[0], 1))
     rows = [(label, with_paths(text, name, environment.inventory, settings)) for label, text in rows]
     return [*rows, *sharing.open_to_git(environment), ("next", f"./inv up --env {name}")]
 
@@ -99,27 +112,6 @@ def _add_needs(inventory: Path, project: Project, needs: Sequence[comparison.Nee
         user_files.write(inventory, text.encode())
     row = ("wrote", f"{shown}: {len(new)} more in {comparison.VARIABLE}") if text else ("exists", shown)
     return [row, *comparison.rows(project, new)]
-
-
-def _as_it_works(folder: Path) -> tuple[Project, str]:
-    """The project by its files and by an import of its application, and words for what was possible."""
-    project = own_settings.project_in(folder)
-    try:
-        seen = observe(folder, project)
-    except NotObservedError as error:
-        return project, f"could only read the files, since {error}"
-    uses = seen.uses
-    how = f"imported {counted(len(uses.modules), 'module')} with Python {uses.python} of {seen.venv}"
-    if uses.error:
-        ended = f"the import has ended early, since `init` does not allow {some(uses.refused)}"
-        how = f"{ended}; of the rest it could only read the files"
-    return own_settings.project_in(folder, seen), how
-
-
-def _with_basis(rows: Sequence[Row], how: str) -> list[Row]:
-    """The rows with `how` the project was examined: after what was found, or else as a note."""
-    told = [(label, f"{text}; {how}" if label == "found" else text) for label, text in rows]
-    return told if told != rows else [*rows, ("note", how)]
 
 
 def _is_set(name: str, settings: str) -> bool:
@@ -172,10 +164,9 @@ def _write_settings(environment: Environment, project: Project, decided: dict[st
         content = before
     else:
         content = own_settings.completed(settings, decided).encode()
-        write_left_out(project, omissions := environment.root / ".state" / LEFT_OUT)
         # The database's address belongs to the environment's file.
         has_rabbitmq = "stack_broker" not in own_settings.stated(settings)
-        told = summary(project, shown, omissions, asks_database=False, has_rabbitmq=has_rabbitmq)
+        told = summary(project, shown, asks_database=False, has_rabbitmq=has_rabbitmq)
         rows = [("wrote", shown), *told]
         if own := sorted(own_settings.stated(settings)):
             rows.append(("note", f"what you wrote for `dev` counts on the servers too: {', '.join(own)}"))

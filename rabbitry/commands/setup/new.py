@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import
 
 from rabbitry import report
 from rabbitry.detect.decisions import decisions
-from rabbitry.detect.summary import LEFT_OUT, summary, write_left_out
+from rabbitry.detect.summary import summary
 from rabbitry.detect.yaml_text import JINJA, Template, scalar
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.installation import IS_INSTALLED, for_this_installation, link_around
@@ -84,12 +84,7 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
         membership.new_project_record(shared, name, folder, variables, texts[variables]) if shared else None
     )
     _write({**site_texts, **texts}, source)
-    rows, omissions = [], root / ".state" / f"{name}-{LEFT_OUT}"
-    try:
-        if project:
-            write_left_out(project, omissions)
-    except OSError as error:
-        raise unwritable(omissions, error) from error
+    rows = []
     if shared and record:
         record = replace(record, inventory=str(hosts), checksum=digest(hosts.read_bytes()))
         record.save(shared.state)
@@ -104,7 +99,7 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
     report.table(
         [
             *(("wrote", path) for path in written),
-            *(summary(project, written[-1], omissions) if project else [("edit", to_edit)]),
+            *(summary(project, written[-1]) if project else [("edit", to_edit)]),
             *(given.site.summary(str(Path(written[0]).parent), written[-1]) if given.site else ()),
             *rows,
             ("next", f"./inv up --env {name}"),

@@ -21,8 +21,6 @@ from rabbitry.detect.parsing.source_files import SourceFiles, items, table
 NAME = re.compile(r".*compose.*\.ya?ml|(production|prod|local|dev|docker-stack)\.ya?ml", re.I)
 # The files that others with further words in their names add to.
 BASES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
-# The keys of a service that are read.
-KEYS = re.compile("build|command|entrypoint|env_file|environment|image|volumes|working_dir")
 # {value of `restart`: whether the service is meant to keep running}
 LASTS = {"always": True, "unless-stopped": True, "no": False}
 COMPLETED = "service_completed_successfully"
@@ -54,11 +52,10 @@ Loader.add_multi_constructor("!", lambda loader, _, node: _untagged(loader, node
 
 
 def processes(files: SourceFiles) -> Iterator[Process]:
-    """The services of all compose files, and a process without commands for each `include`."""
+    """The services of all compose files."""
     for file in sorted(name for name in files.names if NAME.fullmatch(name.name)):
         compose = Compose(files, file, texts(dotenv.read(files, file.with_name(".env"))))
         document = _document(files, file)
-        yield from (Process(_stated(key), file, Stage.MENTION) for key in document if key == "include")
         services = {name: table(service) for name, service in table(document, "services").items()}
         base = next((path for name in BASES if (path := file.with_name(name)) in files.names), file)
         if base != file and any(not {"image", "build", "extends"} & set(own) for own in services.values()):
@@ -114,14 +111,14 @@ class Compose:
         """
         image = self._image(name, self.text(service.get("image")), build)
         keys = {key: _stated(key) for key in service}
-        unread = [keys[key] for key in keys if not KEYS.fullmatch(key)]
+        unread = [keys[key] for key in keys if key == "extends"]
         environment = dict(image.environment)
         for entry in items(service.get("env_file")):
-            path = inside(self.file.parent, text := self.text(table(entry).get("path", entry)))
+            path = inside(self.file.parent, self.text(table(entry).get("path", entry)))
             if path and self.files.has(path):
                 environment |= dotenv.read(self.files, path)
             else:
-                unread.append(replace(keys["env_file"], text=f"env_file: {text}"))
+                unread.append(keys["env_file"])
         for key, value in _pairs(service.get("environment")).items():
             environment[key] = replace(value, text=self.text(value.text))
         mounts, volumes = list(image.place.mounts), []
@@ -145,7 +142,6 @@ class Compose:
             self.files, name, Stage.MENTION if "profiles" in keys else stage_of(self.file)
         )
         lasts = LASTS.get(self.text(service.get("restart")))
-        unread = [*process.unread, *unread]
         return replace(process, deployment=self.file, volumes=volumes, unread=unread, lasts=lasts)
 
     def _words(self, given: object) -> list[str]:

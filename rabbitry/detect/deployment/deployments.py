@@ -7,12 +7,12 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 
-from rabbitry.detect.deployment import compose, dockerfile, mentions, services
+from rabbitry.detect.deployment import compose, dockerfile, procfile
 from rabbitry.detect.deployment.process import Command, Process, Stage
 from rabbitry.detect.parsing.source_files import SourceFiles
 
 # Within a stage, the files of an earlier reader are preferred.
-READERS = (services.procfiles, compose.processes, services.services, dockerfile.processes, mentions.processes)
+READERS = (procfile.processes, compose.processes, dockerfile.processes)
 # A word in the name of a file that is for tests, or the whole name of its folder.
 FOR_TESTS = re.compile(r"(?<![a-z])((unit|py|run)?test(s|ing)?|e2e)(?![a-z])", re.I)
 
@@ -60,7 +60,7 @@ class Deployments:
 
 
 def _is_for_tests(files: SourceFiles, file: PurePosixPath) -> bool:
-    """Whether a file's name says so; the project's own name in it, as in `speed-test.service`, does not."""
+    """Whether a file's name says so; the project's own name in it, as in `speed-test.yml`, does not."""
     name = file.name.removeprefix(files.root.name)
     return bool(FOR_TESTS.search(name) or any(map(FOR_TESTS.fullmatch, file.parts)))
 

@@ -37,7 +37,6 @@ class Image:
     entrypoint: Sequence[str] = ()
     command: Sequence[str] = ()
     start: Stated | None = None
-    unread: tuple[Stated, ...] = ()
     builder: Stated | None = None
 
     def process(self, files: SourceFiles, name: Stated, stage: Stage) -> Process:
@@ -48,7 +47,7 @@ class Image:
         # A proxy's image takes only static files from its stage with Python.
         runs_python = any(KNOWN.fullmatch(command.program) for command in commands)
         base = self.builder if self.builder and runs_python else self.base
-        return Process(name, name.file, stage, commands, base, self.build, unread=self.unread)
+        return Process(name, name.file, stage, commands, base, self.build)
 
 
 def processes(files: SourceFiles) -> Iterator[Process]:
@@ -87,18 +86,6 @@ def read(
         files.unreadable[file] = "it has no line `FROM`"
     best = min(reversed(stages), key=stage_of, default="")
     return stages.get(target.lower()) or stages.get(best, image)
-
-
-def copied_programs(files: SourceFiles, file: PurePosixPath) -> dict[str, str]:
-    """{program: place} of those that a Dockerfile copies from another stage into a folder of programs."""
-    found: dict[str, str] = {}
-    for instruction, text in _instructions(files, file):
-        if instruction.text == "COPY" and "--from=" in text:
-            *sources, target = FLAGS.sub("", text, 1).split() or [""]
-            if into := re.fullmatch(r"(?:/usr(?:/local)?)?/bin(?:/([\w-]*))?", target):
-                names = {into[1] or source.rpartition("/")[2] for source in sources}
-                found |= dict.fromkeys(sorted(names - {"", "bin"}), instruction.where)
-    return found
 
 
 def _instructions(files: SourceFiles, file: PurePosixPath) -> Iterator[tuple[Stated, str]]:
@@ -141,7 +128,7 @@ def _applied(
             return replace(image, entrypoint=_listed(text) or ["sh", "-c", text], start=instruction)
         case "CMD", _:
             return replace(image, command=_listed(text) or ["sh", "-c", text], start=instruction)
-    return replace(image, unread=(*image.unread, instruction))
+    return image
 
 
 def _copied(

@@ -22,7 +22,7 @@ class Stage(enum.IntEnum):
     PRODUCTION = 0
     ANY = 1
     DEVELOPMENT = 2
-    # What no deployment starts by itself: a README's or a Makefile's command, a service behind a profile.
+    # What no deployment starts by itself: a service behind a profile.
     MENTION = 3
 
 
@@ -140,7 +140,7 @@ class Process:
     """A service of a compose file, a line of a Procfile or the like, with all commands that its start runs.
 
     Processes with the same `deployment` run together. `build` are the commands that make its image,
-    `volumes` the paths that outlive its container, `unread` the keys that its reader does not follow.
+    `volumes` the paths that outlive its container, `unread` the keys whose files were not found.
     `release` is its command line, if the project declares it as the step before each release. `lasts`
     says whether its last command runs until it is stopped; None if the file does not say. `turn` is
     above 0 if others wait until it has ended; of such processes, those with a lower one run first.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 
 # `$(…)` with one more level of parentheses, or `…` in backticks.
 SUBSTITUTION = r"\$\((?:[^()]|\([^()]*\))*+\)|`[^`]*`"
@@ -17,14 +17,6 @@ WITH_DEFAULT = re.compile(r"(\w+|[@*#$])(?:(:?[-=?+])(.*))?", re.S)
 UNKNOWN = "${?}"
 # Characters of the longest value; a few lines that each double a variable would fill the memory.
 LONGEST = 10_000
-
-
-def joined_lines(text: str) -> Iterator[tuple[int, str]]:
-    """(line number, line) for each line of a text; lines continued with a backslash are joined."""
-    number = 1
-    for line in re.split(r"(?<!\\)\n", text):
-        yield number, line.replace("\\\n", " ")
-        number += line.count("\n") + 1
 
 
 def substituted(text: str, variables: Mapping[str, str]) -> str:
@@ -76,5 +68,5 @@ def expanded(words: Sequence[str], variables: Mapping[str, str], arguments: Sequ
 
 
 def words_of(text: str, variables: Mapping[str, str], arguments: Sequence[str] = ()) -> list[str]:
-    """The words of a text in which operators such as `&&` are words too, as compose and systemd read it."""
+    """The words of a text in which operators such as `&&` are words too, as compose reads it."""
     return expanded(WORD.findall(text), variables, arguments)

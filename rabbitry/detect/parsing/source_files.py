@@ -127,14 +127,13 @@ class SourceFiles:
             self.unreadable[name] = str(error).replace(f"`{name}`", "it", 1)
             return ""
 
-    def instructions(self, name: PurePosixPath, counted: str = r"^\s*+[^#]") -> str:
+    def instructions(self, name: PurePosixPath) -> str:
         """The text of a file of commands or variables; "" if it is too long, which `unreadable` records.
 
         Each line of such a file depends on those before it, so the time grows faster than the length.
-        `counted` matches the lines that the caller interprets.
         """
         text = self.decoded(name)
-        lines = [line for line in text.split("\n") if re.search(counted, line)]
+        lines = [line for line in text.split("\n") if re.match(r"\s*+[^#]", line)]
         if len(lines) <= MOST_LINES and sum(map(len, lines)) <= MOST_CHARACTERS:
             return text
         self.unreadable[name] = f"it has more than {MOST_LINES:,} lines or {MOST_CHARACTERS:,} characters"

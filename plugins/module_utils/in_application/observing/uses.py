@@ -43,6 +43,11 @@ class Uses:
     django_settings: str = ""
     broker: str = ""
     """The scheme of the address that the application has for its broker."""
+    has_backend: bool = False
+    database: str = ""
+    """The scheme of the SQL database for which the application holds a client."""
+    is_application: bool = False
+    """Whether the module has more than the empty application that Celery makes in any process."""
     talks_to_broker: bool = False
     """Whether the import itself has tried to connect to the broker."""
     modules: list[str] = field(default_factory=list)
@@ -58,7 +63,9 @@ class Uses:
     commands: list[str] = field(default_factory=list)
     """Those of the installed packages."""
     variables: dict[str, str] = field(default_factory=dict)
-    """{variable that was read and had a value: place}"""
+    """{variable that was asked for: place}"""
+    fields: dict[str, str | None] = field(default_factory=dict)
+    """{variable of one of pydantic's classes of settings: its default in the code, None without one}"""
     read: dict[str, str] = field(default_factory=dict)
     """{path that was read: place}"""
     named: dict[str, str] = field(default_factory=dict)
@@ -124,11 +131,10 @@ class Watch:
                 return map(Name, super().__iter__())
 
             def __getitem__(self, name: str) -> str:
-                value: str = super().__getitem__(name)
                 # A loop over all variables, as for a copy, is no use of one.
                 if not isinstance(name, Name):
                     note(name)
-                return value
+                return str(super().__getitem__(name))
 
         os.environ.__class__ = Watched
 
@@ -166,6 +172,22 @@ class Watch:
                 for top in filter(_is_installed, tops):
                     uses.provided.setdefault(top, []).append(name)
 
+    def add_fields(self) -> None:
+        """Record the variables of pydantic's settings, which reads them from a copy of all."""
+        kinds = [*filter(None, [attributes(sys.modules.get("pydantic_settings")).get("BaseSettings")])]
+        for kind in kinds:
+            kinds += kind.__subclasses__()
+            file = self.own(attributes(sys.modules.get(kind.__module__)).get("__file__"))
+            for name, one in kind.model_fields.items() if file else ():
+                alias, options = one.validation_alias, kind.model_config
+                variable = alias if isinstance(alias, str) else options.get("env_prefix", "") + name
+                variable = variable if options.get("case_sensitive") else variable.upper()
+                is_plain = isinstance(one.default, (str, int)) or "Url" in type(one.default).__name__
+                self.uses.variables[variable] = f"{file}:0"
+                self.uses.fields[variable] = (
+                    None if one.is_required() else str(one.default) if is_plain else ""
+                )
+
     def _is_code(self, text: str, setting: str) -> bool:
         """Whether the value of a setting names a module of an installed package, or something in one."""
         top, _, inner = text.partition(".")
@@ -179,6 +201,7 @@ class Watch:
         """Record the paths and the addresses of this machine that the application's settings have."""
         uses, django = self.uses, sys.modules.get("django.conf")
         uses.broker = urlsplit(str(app.conf.broker_url or "")).scheme
+        uses.has_backend = bool(app.conf.result_backend or app.backend_cls)
         uses.written += filter(None, map(real_path, named_folders()))
         tables = [*setting_tables(app)]
         if django and django.settings.configured:
@@ -203,6 +226,7 @@ class Watch:
                     elif (url := LOCAL_URL.match(text)) and not NOT_CONNECTED.search(setting):
                         uses.named_ports.setdefault(url[1], setting)
         for address in addresses_of(app):
+            uses.database = uses.database or (address.scheme if address.is_needed else "")
             if address.place[0] == "127.0.0.1" and address.place[1]:
                 ports = uses.ports if address.is_needed else uses.named_ports
                 ports.setdefault(str(address.place[1]), address.name)
@@ -234,6 +258,7 @@ def main(module: str, top: str, folder: str, *of_web: str) -> None:
     scratch.begin()
     try:
         app = imported_app(module)
+        uses.is_application = app.main != "default" or any(name[:7] != "celery." for name in app.tasks)
         for name in of_web:
             # The workers run without it.
             with suppress(Exception, SystemExit):
@@ -244,6 +269,8 @@ def main(module: str, top: str, folder: str, *of_web: str) -> None:
         harmless.REFUSED += ["a connection"] if re.search(r"(?i)\bconnect(ion)?\b", str(error)) else []
     uses.refused = list(dict.fromkeys(harmless.REFUSED))
     watch.add_modules()
+    with suppress(Exception):
+        watch.add_fields()
     with suppress(Exception):
         # An import that has ended early has often made its application by then.
         watch.add_settings(app or sys.modules["celery"].current_app)

@@ -31,11 +31,6 @@ DEPLOYMENTS = {
         "docker/Dockerfile": f"{IMAGE}ARG AT=docker\nCOPY ${{AT}}/work \\\n  # the script\n  /go\n",
         "docker/work": f"#!/bin/bash\nset -e\nexec {WORKER}\n",
     },
-    "etc/worker.service": {
-        "etc/worker.service": f"[Service]\nWorkingDirectory=/opt/x\nExecStart=/v/bin/{WORKER}\n"
-    },
-    "etc/all.conf": {"etc/all.conf": f"[program:worker]\ncommand={WORKER} -n %(process_num)s ; one\n"},
-    "Makefile": {"Makefile": f"work:\n\t@{WORKER}\n"},
 }
 
 
@@ -215,7 +210,7 @@ def test_the_images_python_is_written_unless_the_project_asks_for_another(tmp_pa
 def test_a_development_server_gets_the_application_that_its_command_names(tmp_path):
     site = "from flask import Flask\napp = Flask(__name__)\n"
     given = {**JOBS, "requirements.txt": "celery\nflask\n", "app.py": site, "demo.py": site}
-    values = written(tmp_path, {**given, "run": "export FLASK_APP=demo.py\nvenv/bin/flask run\n"})
+    values = written(tmp_path, {**given, "Procfile": "web: FLASK_APP=demo.py venv/bin/flask run\n"})
     assert values["stack_programs"][0]["command"] == "flask --app demo:app run --host $BIND --port $PORT"
 
 
@@ -237,7 +232,6 @@ def test_the_image_and_the_settings_for_production_count_beside_a_procfile(tmp_p
 def test_a_web_server_that_is_a_project_of_its_own_is_named(tmp_path):
     given = {**moved(JOBS, "worker"), "site/main.py": "", "site/Procfile": "web: uvicorn main:app"}
     assert said(tmp_path, given, "note")[-1].startswith("the release cannot run `uvicorn main:app`")
-    assert said(tmp_path, given, "left out")[-1].endswith("stack_programs): `web` (line 1)")
 
 
 def test_commands_and_file_names_stay_text_too(tmp_path):
@@ -259,3 +253,9 @@ def test_a_module_that_is_named_from_inside_a_package_keeps_that_name(tmp_path, 
     assert values["stack_app_module"] == argument
     assert values.get("stack_app_environment", {}).get("PYTHONPATH") == path
     assert values.get("stack_app_install") == ("copy" if path else None)
+
+
+@pytest.mark.parametrize("file", ["README.md", "Makefile", "etc/worker.service"])
+def test_a_command_in_another_file_names_only_the_application(tmp_path, file):
+    values = written(tmp_path, {**JOBS, file: f"run: {WORKER}\n"})
+    assert values["stack_app_module"] == "jobs.all" and "stack_workers" not in values

@@ -9,7 +9,7 @@ from tests.unit.shared.projects.inventories import IMAGE, JOBS, said, text_of, w
 
 WORKER = "celery -A jobs.all worker"
 COMPOSE = f"services:\n  w:\n    build: .\n    env_file: [.env]\n    command: {WORKER}"
-READS = 'import os\nHIDDEN = [".env"]\nos.getenv("RELAY", "far"), os.getenv("SIZE", "9")\n'
+READS = 'import os\nos.getenv("RELAY", "far"), os.getenv("SIZE", "9")\n'
 PINNED = {**JOBS, "requirements.txt": "celery==5.6.3\n", "Dockerfile": f"{IMAGE}CMD {WORKER} -l info"}
 
 
@@ -26,7 +26,7 @@ def test_a_value_of_an_unloaded_dotenv_is_asked_for_until_it_is_given(tmp_path, 
 
 
 @pytest.mark.parametrize(
-    "loads", ["load_dotenv()", 'for a in open(".env"): os.environ.setdefault(*a.split("="))']
+    "loads", ["dotenv.load_dotenv()", 'for a in open(".env"): os.environ.setdefault(*a.split("="))']
 )
 def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
     code = f"{loads}\n{READS}{JOBS['jobs/base.py']}"
@@ -40,8 +40,6 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
     [
         ({"Dockerfile": IMAGE.replace("3.12", "3.9")}, "Python 3.11, where Dockerfile:1 has 3.9"),
         ({".python-version": "3.8.2"}, "Python 3.11, where .python-version has 3.8"),
-        ({"Dockerfile": ""}, "the server's Python, since no file names a version"),
-        ({"requirements.txt": "celery==5.6.3\nsix>1"}, "versions that requirements.txt leaves open: six"),
         ({"Dockerfile": f"{IMAGE}RUN mkdir a && playwright install"}, "not run: `playwright install`"),
         ({"Dockerfile": f"{IMAGE}RUN apt-get install gcc qpdf"}, "not installed: `qpdf`"),
         ({"Dockerfile": f"{IMAGE}RUN pip install --retries 3 --timeout 1.5 3to2"}, "not installed: `3to2`"),
@@ -50,10 +48,9 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
         ({"Dockerfile": f"{IMAGE}RUN curl -sSLo model.bin https://example.org/m"}, "not run: `curl`"),
         ({"Dockerfile": f"{IMAGE}RUN python -c 'import nltk; nltk.download()'"}, "not run: `python`"),
         ({"Dockerfile": f"{IMAGE}RUN python -m spacy download en"}, "not run: `python -m spacy`"),
-        (
-            {"Dockerfile": f"{IMAGE}RUN apt-get install curl", "get.py": 'run(["curl", url])'},
-            "not installed: `curl`",
-        ),
+        ({"Procfile": f"w: ddtrace-run {WORKER}"}, "not run: `ddtrace-run`"),
+        ({"Procfile": f"w: {WORKER} -O fair -E -b amqp://me:hush@mq"}, "the worker lacks: `-O`, `-b`"),
+        ({"Procfile": f"w: {WORKER}\nmail: mailhog\nr: redis-server"}, "no service for: `mail`"),
         ({"compose.yml": COMPOSE}, "no variables from the file that compose.yml:4 names"),
     ],
 )
@@ -76,26 +73,6 @@ def test_a_celery_that_no_server_runs_is_named(tmp_path, pin, is_old):
     ) == is_old
 
 
-@pytest.mark.parametrize(
-    ("location", "command"), [("steps", "cd db && alembic"), ("db/steps", "alembic -c db/alembic.ini")]
-)
-def test_migrations_in_a_subfolder_are_offered(tmp_path, location, command):
-    given = {**JOBS, "db/alembic.ini": f"[alembic]\nscript_location = {location}", "db/steps/env.py": ""}
-    assert f"{command} upgrade head" in said(tmp_path, given, "edit")[0]
-
-
-def test_a_variable_whose_name_is_a_constant_is_asked_for(tmp_path):
-    code = 'import os\nKEY = "TEA"\nclass Names:\n    cup = "CUP"\nos.environ[KEY], os.environ[Names.cup]\n'
-    code += 'EITHER = "A"\nEITHER = "B"\nos.environ[EITHER]\n'
-    assert said(tmp_path, {**JOBS, "jobs/base.py": code + JOBS["jobs/base.py"]}, "edit") == [
-        "x.yml: values for CUP, TEA"
-    ]
-
-
-def test_migrations_without_their_scripts_are_not_offered(tmp_path):
-    assert not said(tmp_path, {**JOBS, "alembic.ini": "[alembic]\nscript_location = steps"}, "edit")
-
-
 @pytest.mark.parametrize(("url", "rows"), [("redis://cache", 0), ("db+postgresql://db/shop", 1)])
 def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url, rows):
     given = {**PINNED, "Procfile": f"w: CELERY_RESULT_BACKEND={url} {WORKER}"}
@@ -109,13 +86,10 @@ def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url
         ({}, "settings"),
         ({"conf.py": "# Celery has no result backend: none\n# result_backend = 'rpc://'\n"}, "settings"),
         ({"views.py": "def order(request):\n    return send.delay(request.GET.get('id')).id\n"}, "settings"),
-        ({"login.py": "login(user, backend='ldap')\n", "README.md": "no result_backend"}, "settings"),
         ({"jobs/base.py": 'from celery import Celery\napp = Celery("jobs", backend="redis://")\n'}, None),
         ({"conf.py": "CELERY_RESULT_BACKEND = 'redis://'\n"}, None),
         ({"conf.py": "from stack_settings import *\n"}, None),
-        ({"config/celery.yml": "result_backend: redis://\n"}, None),
         ({".env.example": "CELERY_RESULT_BACKEND=\n"}, None),
-        ({"views.py": "result = send.delay()\nprint(result.get(timeout=3))\n"}, None),
         ({"flows.py": "from celery import chord\n"}, None),
     ],
 )
@@ -138,35 +112,6 @@ def test_a_project_without_a_sign_of_a_result_backend_stores_no_results(tmp_path
 )
 def test_what_no_task_notices_has_no_row(tmp_path, given):
     assert said(tmp_path, PINNED | given, "differs")[:-1] == []
-
-
-def app_with(arguments):
-    return {"jobs/base.py": f'import os\nfrom celery import Celery\napp = Celery("jobs", {arguments})\n'}
-
-
-def beside(*images):
-    services = "".join(f"\n  s{at}: {{image: {image}}}" for at, image in enumerate(images))
-    return {"compose.yml": f"services:\n  w: {{build: ., command: {WORKER}}}{services}"}
-
-
-@pytest.mark.parametrize(
-    ("given", "text"),
-    [
-        (app_with('broker="redis://localhost"'), "`stack_broker: redis`"),
-        (app_with('broker=os.environ["REDIS_URL"]'), "`stack_broker: redis`"),
-        ({".env.example": "CELERY_BROKER_URL=rediss://cache\n"}, "`stack_broker: redis`"),
-        ({**app_with('broker=os.environ["QUEUE"]'), **beside("valkey/valkey")}, "`stack_broker: redis`"),
-        (app_with('broker="sqs://"'), "jobs/base.py:3 has SQS"),
-        (app_with('broker="amqp://", backend="redis://"'), None),
-        (app_with('broker=URL, backend="redis://"'), None),
-        (app_with('backend="redis://"'), None),
-        ({**app_with('broker=os.getenv("BROKER", "redis://")'), ".env": "BROKER=amqp://mq"}, None),
-        (beside("redis", "rabbitmq"), None),
-    ],
-)
-def test_a_broker_that_becomes_rabbitmq_is_named(tmp_path, given, text):
-    rows = [row for row in said(tmp_path, PINNED | given, "differs") if "broker" in row]
-    assert [text in row for row in rows] == ([True] if text else [])
 
 
 def test_a_variable_that_only_settings_for_development_read_is_not_asked_for(tmp_path):

@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.database 
 from tests.unit.shared.projects.inventories import JOBS, said, written
 
 URL = "postgresql://ann:hush@localhost/dev"
-LOADS = {**JOBS, "jobs/base.py": f"load_dotenv()\n{JOBS['jobs/base.py']}"}
+LOADS = {**JOBS, "jobs/base.py": f"dotenv.load_dotenv()\n{JOBS['jobs/base.py']}"}
 
 
 def warnings(dotenv, name=".env", encoding="utf-8", **app):
@@ -35,7 +35,7 @@ def test_a_url_gets_the_servers_address_however_it_is_read(tmp_path, project, na
         (f"REPORTS={URL}2\nDATABASE_URL={URL}\n", "REPORTS"),
         ("export STORE='mongodb+srv://ann@dev.example.org/a'\r\n", "STORE"),
         ('DSN="host=localhost dbname=dev"\n', "DSN"),
-        ("APP_DB_HOST=localhost\nAPP_DB_NAME=dev\n", "APP_DB_HOST, APP_DB_NAME"),
+        ("APP_DB_HOST=localhost\nAPP_DB_NAME=dev\n", "APP_DB_HOST"),
     ],
 )
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])

@@ -28,10 +28,6 @@ def project(folder, name, text):
         ("compose.yaml", "services:\n", f"  w: {{command: {WORKER}}}\n"),
         ("Dockerfile", "FROM python\n", "ENV A=b\n"),
         (".env.example", "", "A=b\n"),
-        ("supervisord.conf", "[program:w]\n", f"command={WORKER}\n"),
-        ("w.service", "[Service]\n", f"ExecStart={WORKER}\n"),
-        ("start.sh", "", f"{WORKER}\n"),
-        ("README.md", "", f"    {WORKER}\n"),
     ],
 )
 def test_a_longer_file_is_named_and_left_out(tmp_path, name, head, line):
@@ -39,9 +35,8 @@ def test_a_longer_file_is_named_and_left_out(tmp_path, name, head, line):
     assert found.unreadable == {PurePosixPath(name): REASON} and found.modules and not found.workers
 
 
-@pytest.mark.parametrize(("name", "filler"), [("Procfile", "  # a comment\n\n"), ("README.md", "Prose.\n")])
-def test_lines_that_are_no_commands_do_not_count(tmp_path, name, filler):
-    found = project(tmp_path, name, f"{filler * 2001}w: {WORKER}\n")
+def test_lines_that_are_no_commands_do_not_count(tmp_path):
+    found = project(tmp_path, "Procfile", "  # a comment\n\n" * 2001 + f"w: {WORKER}\n")
     assert found.workers and not found.unreadable
 
 

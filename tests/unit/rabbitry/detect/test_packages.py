@@ -67,16 +67,6 @@ COMPILED = ["build-essential", "libpq-dev", "libpq5", "python3-dev"]
         # mysqlclient is in the lock, and only for an extra that nobody asks for.
         ({"pyproject.toml": WITH, "uv.lock": LOCK}, COMPILED),
         ({"poetry.lock": '[[package]]\nname = "mysqlclient"\ngroups = ["dev"]\n'}, []),
-        # Poetry 1 writes no groups: python-magic is there for `scanner`, and mysqlclient for development.
-        (
-            {
-                "pyproject.toml": '[tool.poetry.dependencies]\nScanner = "*"\n'
-                '[tool.poetry.group.dev.dependencies]\nmysqlclient = "*"\n',
-                "poetry.lock": '[[package]]\nname = "scanner"\n[package.dependencies]\npython_magic = "*"\n'
-                '[[package]]\nname = "python-magic"\n[[package]]\nname = "mysqlclient"\n',
-            },
-            ["libmagic1"],
-        ),
         ({"pyproject.toml": "not = [toml"}, []),
         ({"pyproject.toml": f"dependency-groups = 3\n{WITH}"}, COMPILED),
         ({"pylock.toml": PYLOCK}, ["libzbar0"]),

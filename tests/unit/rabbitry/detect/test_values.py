@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 import yaml
 
@@ -37,7 +39,7 @@ def test_only_what_is_needed_is_asked_for(tmp_path):
     environment = written(tmp_path, given)["stack_app_environment"]
     assert environment == {"DEBUG": "False", "HOSTS": "localhost"}
     assert said(tmp_path, given, "edit") == [
-        "x.yml: values for API_TOKEN, OWNER, TITLE",
+        "x.yml: values for API_TOKEN, BUCKET, OWNER, TITLE",
         "x.yml: values for SIZE; a server does not get those that you had",
         "x.yml: your domain, if it has one, in HOSTS",
     ]
@@ -48,29 +50,25 @@ def test_what_the_code_needs_behind_a_switch_or_in_a_task_is_named(tmp_path):
         'if os.getenv("USE_S3") == "yes":\n    B = os.environ["BUCKET"]\ndef send():\n    os.environ["URL"]'
     )
     given = with_settings(lines, Procfile="worker: USE_S3=yes celery -A mill worker\n")
-    assert said(tmp_path, given, "note")[-1].endswith("the code needs BUCKET, URL")
+    assert said(tmp_path, given, "edit") == ["x.yml: values for BUCKET, URL"]
     text = text_of(tmp_path, given)
-    assert (
-        '  USE_S3: "yes"  # from Procfile:1\n  # BUCKET: ""  # perhaps needed, mill/settings.py:3\n' in text
-    )
+    assert '  USE_S3: "yes"  # from Procfile:1\n  # BUCKET: ""  # needed, mill/settings.py:3\n' in text
 
 
 def test_what_a_dotenv_file_brings_is_not_asked_for_where_it_is_loaded(tmp_path):
     lines, dotenv = 'os.environ["X"], os.environ["Y"]', {".env": "# Y=1\nexport X=1\nY=\n"}
     assert said(tmp_path, with_settings(lines, **dotenv), "edit") == ["x.yml: values for X, Y"]
-    assert said(tmp_path, with_settings(f"load_dotenv()\n{lines}"), "edit") == ["x.yml: values for Y"]
-    assert said(tmp_path, {}, "note")[-1].startswith("only your .env has X;")
+    assert said(tmp_path, with_settings(f"dotenv.load_dotenv()\n{lines}"), "edit") == ["x.yml: values for Y"]
 
 
 @pytest.mark.parametrize("has_password", [True, False])
-def test_the_password_of_redis_comes_with_its_host_or_is_named(tmp_path, has_password):
+def test_the_password_of_redis_comes_with_its_host(tmp_path, has_password):
     lines = (
         'os.getenv("SHOP_REDIS_HOST", "localhost")\n' + 'os.getenv("SHOP_REDIS_PASSWORD", "")' * has_password
     )
     given = with_settings(lines)
     found = evaluated(tmp_path, given, "stack_app_environment", stack_app_redis_url="redis://:pw@cache1/0")
     assert list(found.values()) == ["cache1", *["pw"] * has_password]
-    assert ("no password" in str(said(tmp_path / "project", {}, "note"))) is not has_password
 
 
 @pytest.mark.parametrize(
@@ -99,14 +97,6 @@ def test_an_address_is_given_with_all_its_parts_or_whole(tmp_path, reads, values
     assert said(tmp_path / "project", {}, "note") == []
 
 
-@pytest.mark.parametrize("reads", ["SHOP_REDIS", "SHOP_REDIS_LOCATION", "X_REDIS_HOST X_REDIS_PORT=6379"])
-def test_a_variable_that_may_be_an_address_is_named(tmp_path, reads):
-    names = [word.partition("=")[0] for word in reads.split()]
-    assert "stack_app_environment" not in written(tmp_path, with_settings(reading(f"{reads} USE_REDIS")))
-    assert f"a feature on: {', '.join(names)}" in said(tmp_path, {}, "note")[0]
-    assert f'#   {names[0]}: "{{{{ stack_app_redis_url' in text_of(tmp_path, {})
-
-
 @pytest.mark.parametrize("file", [".env.example", "deploy/env.prod.sample"])
 def test_a_value_of_an_example_is_a_comment(tmp_path, file):
     lines = 'os.environ["STAGE"], os.getenv("ARCHIVE_URL"), os.getenv("ALLOWED_HOSTS").split()'
@@ -117,29 +107,9 @@ def test_a_value_of_an_example_is_a_comment(tmp_path, file):
     given = with_settings(lines, **{file: example, "compose.yml": compose})
     assert written(tmp_path, given)["stack_app_environment"] == {"ALLOWED_HOSTS": "localhost"}
     text = text_of(tmp_path, given)
-    assert '# STAGE: "test / live"  # needed, mill/settings.py:2' in text
+    assert f'# STAGE: "test / live"  # needed, {file}:1' in text
     assert f'# ARCHIVE_URL: "https://a.invalid\\n"  # had a value, {file}:3' in text
     assert f'# PIN: ""  # left out, {file}:5' in text
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        'DATABASES = {"default": {"ENGINE": "django.db.backends.mysql", "HOST": "db"}}',
-        'engine = create_engine("postgresql://a:b@db/c")',
-    ],
-)
-def test_a_database_with_a_fixed_address_is_named(tmp_path, line):
-    given = with_settings(line)
-    assert said(tmp_path, given, "note")[-1].endswith("mill/settings.py may have a fixed address")
-
-
-@pytest.mark.parametrize(("version", "scheme"), [(">=2", "postgresql+psycopg2"), ("==2.0.36", "postgresql")])
-def test_sqlalchemy_is_told_the_driver_that_the_project_has(tmp_path, version, scheme):
-    listed = {"requirements.txt": f"celery\nSQLAlchemy{version}\npsycopg2-binary\n"}
-    given = with_settings('URL = os.environ["DATABASE_URL"]', **listed)
-    environment = evaluated(tmp_path, given, "stack_app_environment", stack_app_database_url=DATABASE)
-    assert environment["DATABASE_URL"].startswith(f"{scheme}://mill")
 
 
 @pytest.mark.parametrize("name", [".env", "secrets.sh"])
@@ -164,7 +134,7 @@ def test_no_secret_gets_into_the_inventory(tmp_path):
     )
     more = {"compose.yml": compose, "Dockerfile": IMAGE, ".env": "CODE=hush\n"}
     given = with_settings("\n".join(f'os.environ["{name}"]' for name in names), **more)
-    assert "hush" not in text_of(tmp_path, given) + str(said(tmp_path, given, "left out"))
+    assert "hush" not in text_of(tmp_path, given) + str(said(tmp_path, given, "differs"))
     assert said(tmp_path, given, "edit") == [f"x.yml: values for {', '.join(sorted(names))}"]
 
 
@@ -183,18 +153,18 @@ def test_the_projects_text_stays_text(tmp_path, text):
 
 def test_a_database_in_pieces_gets_them_from_the_one_address(tmp_path):
     pieces = ", ".join(
-        f'"{key}": os.getenv("X_{key}", "")' for key in ("NAME", "USER", "PASSWORD", "HOST", "PORT")
+        f'"{key}": os.getenv("DB_{key}", "")' for key in ("NAME", "USER", "PASSWORD", "HOST", "PORT")
     )
-    lines = f'DATABASES = {{"default": {{"ENGINE": os.getenv("E", "django.db.backends.sqlite3"), {pieces}}}}}'
+    lines = f'DATABASES = {{"default": {{"ENGINE": os.getenv("DB_ENGINE", "sqlite3"), {pieces}}}}}'
     given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
     assert evaluated(tmp_path, given, "stack_app_environment", stack_app_database_url=DATABASE) == {
-        "E": "django.db.backends.postgresql",
-        "X_HOST": "db1",
-        "X_NAME": "flour",
-        "X_PASSWORD": "p@ss",
-        "X_PORT": 5432,
-        "X_USER": "mill",
+        "DB_HOST": "db1",
+        "DB_NAME": "flour",
+        "DB_PASSWORD": "p@ss",
+        "DB_PORT": 5432,
+        "DB_USER": "mill",
     }
+    assert "values for DB_ENGINE;" in said(tmp_path / "project", {}, "edit")[-1]
 
 
 def test_an_address_keeps_the_projects_driver(tmp_path):
@@ -237,39 +207,6 @@ def test_a_command_of_flask_gets_the_name_of_its_application(tmp_path, step, env
     assert written(tmp_path, given).get("stack_app_environment") == environment
 
 
-@pytest.mark.parametrize(("version", "is_named"), [("==2.0.36", True), (">=2", False)])
-def test_psycopg_3_is_named_where_it_is_not_the_default(tmp_path, version, is_named):
-    code = f'import os\nURL = os.environ["DATABASE_URL"]\n{JOBS["jobs/base.py"]}'
-    given = {**JOBS, "jobs/base.py": code, "requirements.txt": f"celery\nSQLAlchemy{version}\npsycopg\n"}
-    url = written(tmp_path, given)["stack_app_environment"]["DATABASE_URL"]
-    assert ("'postgresql+psycopg'" in url) == is_named
-
-
-@pytest.mark.parametrize(("default", "value"), [("sqlite", "postgresql"), ("ODBC Driver 18", None)])
-def test_the_parts_of_a_server_do_not_go_to_sqlite(tmp_path, default, value):
-    lines = f'URL.create(os.getenv("DB_DRIVER", "{default}"), host=os.getenv("DB_HOST"))'
-    given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
-    variables = written(tmp_path, given)["stack_app_environment"]
-    assert "DB_HOST" in variables and variables.get("DB_DRIVER") == value
-
-
-@pytest.mark.parametrize(("other", "value"), [("postgres", "postgres"), ("mysql", None)])
-def test_a_switch_for_the_database_gets_the_word_that_the_code_tests(tmp_path, other, value):
-    lines = f'KIND = os.getenv("DB_ENGINE", "sqlite3")\nif KIND == "{other}":\n    os.getenv("DB_HOST")'
-    given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
-    assert written(tmp_path, given)["stack_app_environment"].get("DB_ENGINE") == value
-    assert ("DB_ENGINE" in " ".join(said(tmp_path, given, "edit"))) == (not value)
-
-
-def test_a_variable_in_a_condition_is_not_the_value_of_the_setting(tmp_path):
-    lines = """
-ALLOWED_HOSTS = ["*"] if os.getenv("IS_OPEN", "no") == "yes" else os.getenv("NAMES")
-DATABASES = {"default": {} if os.getenv("POSTGRES_HOST") is None else {"HOST": os.getenv("POSTGRES_HOST")}}
-"""
-    given = with_settings(lines, **{"compose.yml": "services: {db: {image: 'postgres:17'}}"})
-    assert written(tmp_path, given)["stack_app_environment"].keys() == {"NAMES", "POSTGRES_HOST"}
-
-
 @pytest.mark.parametrize(
     ("package", "kind"),
     [
@@ -284,3 +221,69 @@ def test_a_package_around_a_driver_shows_the_database_too(tmp_path, package, kin
     (tmp_path / "tasks.py").write_text('import celery, os\napp = celery.Celery()\nos.environ["DATABASE_URL"]')
     found = read_project(tmp_path).database
     assert (found and found.text) == kind
+
+
+SHOP = "postgresql://me:hush@localhost/shop"
+
+
+def decided(root, dotenv):
+    """The variables with a value, and those that are asked for, of a project that reads all of a `.env`."""
+    names = [line.partition("=")[0] for line in dotenv.split()]
+    given = with_settings(
+        "\n".join(f'os.environ["{name}"]' for name in names), **{".env": "\n".join(dotenv.split())}
+    )
+    live, asked = written(root, given).get("stack_app_environment", {}), " ".join(said(root, given, "edit"))
+    assert "hush" not in text_of(root, {})
+    return " ".join(live), " ".join(name for name in names if name in re.findall(r"\w+", asked))
+
+
+@pytest.mark.parametrize(
+    ("dotenv", "live", "asked"),
+    [
+        (f"DATABASE_URL={SHOP} TEST_DATABASE_URL={SHOP}_scratch", "DATABASE_URL", "TEST_DATABASE_URL"),
+        (f"DATABASE_URL={SHOP} TEST_DATABASE_URL={SHOP}", "DATABASE_URL", "TEST_DATABASE_URL"),
+        (f"DATABASE_URL={SHOP} WAREHOUSE_DB_URL={SHOP}2", "DATABASE_URL", "WAREHOUSE_DB_URL"),
+        (f"DB_URL={SHOP} POSTGRES_URL={SHOP}2", "DB_URL", "POSTGRES_URL"),
+        (f"SHOP_DB_URL={SHOP} MILL_DB_URL={SHOP}2", "", "SHOP_DB_URL MILL_DB_URL"),
+        (f"DATABASE_URL={SHOP} FAST=postgresql+asyncpg://me@127.0.0.1:5432/shop", "DATABASE_URL FAST", ""),
+        (f"DATABASE_URL={SHOP} OLD_DB_HOST=localhost", "DATABASE_URL", "OLD_DB_HOST"),
+        ("REDIS_URL=redis://localhost/0 CACHE=redis://localhost/1", "REDIS_URL", "CACHE"),
+        ("REDIS_URL=redis://localhost:6379/0 CACHE=redis://localhost", "CACHE REDIS_URL", ""),
+    ],
+)
+def test_addresses_that_differ_for_the_developer_differ_on_a_server(tmp_path, dotenv, live, asked):
+    assert decided(tmp_path, dotenv) == (live, asked)
+
+
+def test_a_value_keeps_its_form(tmp_path):
+    assert decided(tmp_path, f"SHOP_DB_SERVER={SHOP} REDIS_HOST=localhost:6379") == (
+        "SHOP_DB_SERVER",
+        "REDIS_HOST",
+    )
+    assert written(tmp_path, {})["stack_app_environment"] == {
+        "SHOP_DB_SERVER": "{{ stack_app_database_url }}"
+    }
+    assert 'TEST_DB_URL: "postgresql://***@localhost/shop"' in text_of(
+        tmp_path, with_settings('os.environ["TEST_DB_URL"]', **{".env": f"TEST_DB_URL={SHOP}"})
+    )
+
+
+@pytest.mark.parametrize(
+    ("value", "is_copied"),
+    [
+        ("sqlite:////app/users.db", False),
+        ("/app/index", False),
+        ("http://search:9200", False),
+        ("http://localhost:9200", False),
+        ("https://example.org/a", True),
+        ("eu-west", True),
+    ],
+)
+def test_a_path_or_an_address_of_a_container_is_asked_for(tmp_path, value, is_copied):
+    services = {
+        "w": {"command": "celery -A mill worker", "environment": {"STORE": value}},
+        "search": {"image": "a"},
+    }
+    given = with_settings('os.getenv("STORE")', **{"compose.yml": yaml.dump({"services": services})})
+    assert written(tmp_path, given).get("stack_app_environment") == ({"STORE": value} if is_copied else None)
+    assert ("STORE" in str(said(tmp_path, given, "edit"))) != is_copied

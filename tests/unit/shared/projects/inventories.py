@@ -8,7 +8,7 @@ from ansible.template import Templar
 
 from rabbitry.detect.decisions import decisions
 from rabbitry.detect.project import read_project
-from rabbitry.detect.summary import left_out_lines, summary
+from rabbitry.detect.summary import summary
 from tests.unit.shared.projects.layouts import DJANGO, laid
 
 JOBS = {
@@ -40,9 +40,7 @@ def written(root, given):
 def said(root, given, kind):
     laid(root, given)
     project = read_project(root)
-    if kind == "left out":
-        return [*left_out_lines(project)]
-    return [line for one, line in summary(project, "x.yml", root / "left-out.txt") if one == kind]
+    return [line for one, line in summary(project, "x.yml") if one == kind]
 
 
 def evaluated(root, given, name, **variables):

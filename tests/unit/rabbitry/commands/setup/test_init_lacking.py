@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import io
+import re
+import sys
 from pathlib import Path
 
 import pytest
 import yaml
 
+from rabbitry import report
 from rabbitry.stack.project_folder import SETTINGS
-from tests.unit.shared.projects.user_machine import Machine, here
+from tests.unit.shared.projects.user_machine import Machine, here, in_git, servers
 from tests.unit.shared.projects.working import APP, PYTHON, needs, project, screen
 
 __all__ = ["here"]
@@ -50,9 +54,8 @@ def lacking(here: Machine, shop: Path) -> list[str]:
         (MIDDLEWARE, {"requirements.txt": "celery\nnoise\n"}, []),
         (MIDDLEWARE, {"requirements-dev.txt": "noise\n"}, ["noise"]),
         (f"if os.name:\n    {MIDDLEWARE}", {"requirements-dev.txt": "noise\n"}, []),
-        (f"DEBUG = True\nif DEBUG:\n    {MIDDLEWARE}", {}, []),
-        ("try:\n    import noise\nexcept ImportError:\n    pass", {}, []),
-        (f"{MIDDLEWARE}\ntry:\n    import noise\nexcept ImportError:\n    pass", {}, ["noise?"]),
+        (f"DEBUG = True\nif DEBUG:\n    {MIDDLEWARE}", {}, ["noise?"]),
+        ("try:\n    import noise\nexcept ImportError:\n    pass", {}, ["noise?"]),
         ('HOST, KIND = "noise.example.org", "noise"', {}, []),
         ("def later():\n    import noise", {"noise.py": ""}, []),
     ],
@@ -61,90 +64,6 @@ def test_a_package_that_only_the_virtualenv_has(here: Machine, code, files, foun
     shop = project(here, code, files)
     install(shop, "noise")
     assert lacking(here, shop) == found
-
-
-@pytest.mark.parametrize(
-    ("condition", "taken"),
-    [
-        ("DEBUG is False", "if"),
-        ("DEBUG == False", "if"),
-        ("False == DEBUG", "if"),
-        ("DEBUG is not True", "if"),
-        ("not DEBUG", "if"),
-        ('os.getenv("DEBUG") != "True"', "if"),
-        ('os.getenv("DEBUG", "0") in ("0", "false")', "if"),
-        ("DEBUG is True", "else"),
-        ("DEBUG is not False", "else"),
-        ("DEBUG and not os.name", "else"),
-        ('os.getenv("LEVEL") == "DEBUG"', "else"),
-        ('"DEBUG" in os.environ', "else"),
-        ("DEBUG or os.name", "if else"),
-        ("not DEBUG and os.name", "if else"),
-        ("DEBUG < 1", "if else"),
-        ("DEBUG > 1", "if else"),
-    ],
-)
-def test_only_the_branch_for_development_is_left_out(here: Machine, condition: str, taken: str) -> None:
-    code = f"DEBUG = True\nif {condition}:\n    import of_if\nelse:\n    import of_else\n"
-    shop = project(here, code)
-    install(shop, "of_if")
-    install(shop, "of_else")
-    assert lacking(here, shop) == [f"of-{branch}?" for branch in taken.split()]
-
-
-@pytest.mark.parametrize(
-    ("scheme", "listed", "extras", "found"),
-    [
-        ("postgresql+psycopg", "", None, ["psycopg"]),
-        ("postgresql+psycopg", 'old = ["psycopg2"]\nnew = ["psycopg[binary]"]', ["new"], []),
-        ("postgresql", 'pg = ["psycopg2-binary"]', ["pg"], []),
-        ("postgresql+asyncpg", 'pg = ["pyyaml"]', None, ["asyncpg"]),
-    ],
-)
-def test_the_driver_of_the_database_is_installed(here: Machine, scheme, listed, extras, found) -> None:
-    files = {"pyproject.toml": f"{PYPROJECT}[project.optional-dependencies]\n{listed}\n"}
-    shop = project(here, URL, {**files, ".env": f"DATABASE_URL={scheme}://db/shop\n"})
-    (shop / "requirements.txt").unlink()
-    assert (lacking(here, shop), settings(shop).get("stack_app_extras")) == (found, extras)
-
-
-@pytest.mark.parametrize(
-    ("scheme", "listed", "module", "found"),
-    [
-        ("mysql", "mysql-connector", "mysql", []),
-        ("mysql+mysqlconnector", "mysql-connector-python-rf", "mysql", []),
-        ("mysql", "mysql-python", "MySQLdb", []),
-        ("mysql", "django-mysql", "django_mysql", ["mysqlclient"]),
-        ("mysql+pymysql", "mysql-connector", "mysql", ["pymysql"]),
-        ("mysql+mysqlconnector", "pymysql", "pymysql", ["mysql-connector-python"]),
-    ],
-)
-def test_a_package_with_the_module_of_a_driver_is_one(here: Machine, scheme, listed, module, found) -> None:
-    files = dict.fromkeys((".env", ".env.example"), f"DATABASE_URL={scheme}://db/shop")
-    shop = project(here, URL, {**files, "requirements.txt": f"celery\n{listed}\n"})
-    install(shop, module, listed)
-    assert lacking(here, shop) == found
-
-
-@pytest.mark.parametrize(
-    ("group", "venv", "groups"),
-    [("dev", False, None), ("database", False, ["database"]), ("dev", True, ["dev"])],
-)
-def test_only_the_import_can_show_that_a_server_needs_a_driver_for_development(here, group, venv, groups):
-    # The files do not tell what flask-mysqldb requires.
-    listing = PYPROJECT.replace('"celery"', '"celery", "flask-mysqldb"')
-    files = {"pyproject.toml": f'{listing}[dependency-groups]\n{group} = ["pymysql"]\n'}
-    shop = project(here, URL, {**files, ".env": "DATABASE_URL=mysql://db/shop"}, venv=venv)
-    (shop / "requirements.txt").unlink()
-    assert (lacking(here, shop), settings(shop).get("stack_app_groups")) == ([], groups)
-
-
-def test_a_listed_driver_is_enough(here: Machine) -> None:
-    files = {
-        "requirements.txt": "celery\npsycopg2-binary\n",
-        ".env": "DATABASE_URL=postgresql+psycopg2://d/s",
-    }
-    assert lacking(here, project(here, URL, files)) == []
 
 
 @pytest.mark.parametrize(
@@ -191,17 +110,6 @@ def test_variables_that_are_found_by_their_prefix(here: Machine, capsys, variabl
     needs(here, project(here, f"{code}[k for k in os.environ if k.startswith('')]"))
     said = screen(capsys)
     assert "values for SHOP_REGION" in said and "MILL_REGION" not in said
-
-
-@pytest.mark.parametrize(
-    ("file", "is_named"),
-    [("site/app.py", True), ("docs/conf.py", False), ("examples/a.py", False), ("noxfile.py", False)],
-)
-def test_code_outside_of_the_source_is_named(here: Machine, capsys, file: str, is_named: bool) -> None:
-    shop = project(here, files={"worker/tasks.py": APP, file: ""})
-    (shop / "tasks.py").unlink()
-    needs(here, shop)
-    assert ("outside of the source `worker`" in screen(capsys)) == is_named
 
 
 @pytest.mark.parametrize("copy", ["{}.update(os.environ)", "{**os.environ}", "dict(os.environ)"])
@@ -259,3 +167,56 @@ def test_a_package_that_makes_folders_beside_itself_is_copied(here: Machine, par
     (shop / "tasks.py").unlink()
     needs(here, shop)
     assert settings(shop).get("stack_app_install") == install
+
+
+PYDANTIC = """
+class Field:
+    validation_alias = None
+    def __init__(self, default): self.default = default
+    def is_required(self): return self.default is ...
+class BaseSettings:
+    model_config, model_fields = {"env_prefix": "shop_"}, {}
+"""
+
+
+def test_the_fields_of_pydantics_settings_are_variables(here: Machine, capsys) -> None:
+    here.monkeypatch.setenv("SHOP_REGION", "north")
+    code = "from pydantic_settings import *\nclass Settings(BaseSettings):\n"
+    code += '    model_fields = dict(region=Field(...), cache=Field("redis://localhost"), size=Field(1))\n'
+    shop = project(here, code)
+    (shop / f".venv/lib/python{PYTHON}/site-packages/pydantic_settings.py").write_text(PYDANTIC)
+    needs(here, shop)
+    assert settings(shop)["stack_app_environment"] == {"SHOP_CACHE": "{{ stack_app_redis_url }}"}
+    assert "values for SHOP_REGION " in screen(capsys)
+
+
+@pytest.mark.parametrize(("backend", "results"), [("None", "settings"), ('"redis://"', None)])
+def test_the_import_shows_the_result_backend(here: Machine, backend: str, results) -> None:
+    needs(here, shop := project(here, f'app.conf["result" + "_back" + "end"] = {backend}'))
+    assert settings(shop).get("stack_app_results") == results
+
+
+@pytest.mark.parametrize("has_task", [True, False])
+def test_celerys_current_app_is_an_application_if_it_has_tasks(here: Machine, has_task: bool) -> None:
+    code = "from celery import current_app as celery\n" + "@celery.task\ndef add(): ...\n" * has_task
+    needs(here, shop := project(here, files={"tasks.py": code}))
+    assert settings(shop).get("stack_app_module") == ("tasks" if has_task else None)
+
+
+def test_answers_at_a_terminal_go_to_the_environment_and_secrets_to_their_file(here: Machine, capsys) -> None:
+    dotenv = "DATABASE_URL=postgresql://db/shop\nAPI_TOKEN=abc\nSEARCH=http://localhost:9200\nSIZE=3\n"
+    code = URL + 'os.environ["API_TOKEN"], os.environ["SEARCH"], os.environ["SIZE"]'
+    shop, secrets = project(here, code, {".env": dotenv}), iter(["postgresql://a:hush@db1/shop", "{{ hush"])
+    here.monkeypatch.setattr(report, "can_confirm", lambda: True)
+    here.monkeypatch.setattr(report, "ask_secret", lambda _: next(secrets))
+    here.monkeypatch.setattr(sys, "stdin", io.StringIO("y\nhttps://search.example.org\n\n"))
+    prod = servers(here, shop, "web1")
+    own = yaml.safe_load(prod.inventory.read_text())["prod"]["vars"]
+    assert own["stack_app_environment"] == {"SEARCH": "https://search.example.org"}
+    assert yaml.load((shop / ".rabbitry/group_vars/prod.yml").read_text(), yaml.BaseLoader) == {
+        "stack_app_database_url": "postgresql://a:hush@db1/shop",
+        "secret_environment": {"API_TOKEN": "{{ hush"},
+    }
+    said = screen(capsys)
+    assert "like http://localhost:9200" in said and "hush" not in said
+    assert re.findall(r": values for (\w+)", said) == ["SIZE"] and in_git(shop).count("prod.yml") == 1

@@ -142,11 +142,9 @@ def encode():
 """
     ignored = ("data/rates.csv", "assets/built/site.css", "local.db", "out/report.csv", "htmlcov/style.css")
     files = dict.fromkeys(ignored, "") | {".gitignore": "data/\nbuilt/\n*.db\nout/\nhtmlcov/\n"}
-    files["Dockerfile"] = "FROM python:3.12\nCOPY --from=tools /x/mp4hls /x/uv /usr/local/bin/\n"
     shop = project(here, code, files)
     assert [(need["kind"], need["name"], "optional" in need) for need in needs(here, shop)] == [
         ("program", "exiftool", False),
-        ("program", "mp4hls", True),
         ("package", "pyyaml", False),
         ("file", "data/rates.csv", False),
         ("file", "assets/built/site.css", False),
@@ -188,11 +186,11 @@ def test_a_collected_copy_is_no_build(here: Machine, built: str, count: int) -> 
     assert len(needs(here, project(here, files=files, venv=False))) == count
 
 
-def test_plain_init_imports_nothing_and_names_built_files(here: Machine, capsys) -> None:
+def test_plain_init_names_built_files(here: Machine, capsys) -> None:
     files = {".gitignore": "static/built/\n", "static/built/site.css": ""}
-    here.init(project(here, "raise SystemExit", files))
+    here.init(project(here, "", files))
     said = screen(capsys)
-    assert "static/built/site.css" in said and "import" not in said.replace(str(here.home), "")
+    assert "static/built/site.css" in said and "imported 1 module" in said
 
 
 @pytest.mark.parametrize("first", ["", "subprocess.run(['jq'])"])
@@ -269,6 +267,7 @@ def test_an_own_reader_of_dotenv_counts_with_and_without_the_import(
 
 @pytest.mark.parametrize("is_read", [True, False])
 def test_a_variable_that_the_import_has_needed_is_asked_for(here: Machine, capsys, is_read: bool) -> None:
-    here.monkeypatch.setenv("SHOP_FILE", "shop.cfg")
+    if is_read:
+        here.monkeypatch.setenv("SHOP_FILE", "shop.cfg")
     needs(here, project(here, f'if {is_read}:\n    os.environ["SHOP_FILE"]\n'))
-    assert ("the code needs SHOP_FILE" in screen(capsys)) != is_read
+    assert ("SHOP_FILE, if a server runs" in screen(capsys)) != is_read

@@ -44,16 +44,6 @@ def test_the_screen_is_short(here, capsys, name, options):
     assert len(lines) <= MOST_LINES and max(map(len, lines)) <= 120, "\n".join(lines)
 
 
-@pytest.mark.parametrize("options", [{}, SERVERS], ids=["local", "servers"])
-def test_the_file_that_the_screen_names_has_all_that_is_left_out(here, capsys, options):
-    folder = initialised(here, "compose", **options)
-    said = capsys.readouterr().out
-    listed = (folder / re.search(r"left out .*\s+listed in (\S+)", said)[1]).read_text()
-    assert all(thing in listed for thing in ("EXPOSE", "gnupg", "-O fair"))
-    assert "EXPOSE" not in said and "gnupg" in said and "-O fair" in said
-    assert "left-out.txt" not in in_git(folder)
-
-
 @pytest.mark.parametrize("name", PROJECTS)
 def test_what_is_written_passes_the_checks_and_goes_into_git(here, name):
     folder = initialised(here, name, **SERVERS)

@@ -180,9 +180,10 @@ def test_a_source_decides_what_its_files_tell(tmp_path: Path, capsys: pytest.Cap
         },
     }
     assert said == [
-        "found    the Celery application `config.celery_app`, Django's migrations, PostgreSQL",
+        "found    the Celery application `config.celery_app`, Django's migrations, PostgreSQL; could only read "
+        "the files, since no virtual environment was found",
         f"edit     {WRITTEN[1]}: your database's address in stack_app_database_url (docs/database.md)",
-        f"edit     {WRITTEN[1]}: values for DJANGO_ADMIN_URL",
+        f"edit     {WRITTEN[1]}: values for DJANGO_ADMIN_URL, STRICT",
     ]
     text = (tmp_path / WRITTEN[1]).read_text()
     assert '  # DJANGO_ADMIN_URL: ""  # needed, config/settings/production.py:5\n' in text
