@@ -20,9 +20,6 @@ from rabbitry.detect.parsing.source_files import (
 NAMES = ("celery.py", "celery_app.py", "celeryapp.py", "make_celery.py", "celery_worker.py", "worker.py")
 # Folders whose applications are only examples or tools.
 EXAMPLES = {"example", "examples", "docs", "doc", "scripts", "benchmarks", "bench", "samples"}
-# Files in which a command may name the application, and that name.
-MENTIONING = re.compile(r"(?i)readme.*|makefile|justfile|.*\.(sh|service|conf|toml)")
-COMMAND = re.compile(r"\bcelery +(?:worker +)?(?:-A|--app)[ =]+([\w.:]*\w)")
 # The most modules that are imported in search of the application.
 TRIED = 5
 
@@ -79,18 +76,6 @@ def stated(files: SourceFiles, argument: str, folder: PurePosixPath) -> Module |
                 if file and attribute.partition(".")[0].encode() in files.text(file):
                     return Module(":".join(filter(None, (".".join(own), attribute))), file, path)
     return None
-
-
-def mentioned(files: SourceFiles) -> Module | None:
-    """The first of the project's modules that a command in a script, a service or the README names."""
-    near = (name for name in files.names if len(name.parts) <= 3 and MENTIONING.fullmatch(name.name))
-    meant = sorted(
-        name for name in near if EXAMPLES.isdisjoint({*name.parts} - {"scripts"}) and "test" not in name.name
-    )
-    named = (
-        stated(files, one, name.parent) for name in meant for one in COMMAND.findall(files.decoded(name))
-    )
-    return next(filter(None, named), None)
 
 
 def seen_from(files: SourceFiles, module: Module, folder: PurePosixPath) -> Module:

@@ -42,7 +42,11 @@ def layout_of(files: SourceFiles, assumed: Module | None = None) -> Layout:
         for start in deployments.starts(workers.is_worker)
     )
     module, worker = next((pair for pair in named if pair[0]), (None, None))
-    module = module or celery_app.mentioned(files) or next(iter(guessed), assumed)
+    others = (
+        celery_app.stated(files, one.text, one.file.parent)
+        for one in workers.mentioned(files, workers.APPLICATION)
+    )
+    module = module or next(filter(None, others), None) or next(iter(guessed), assumed)
     path = module.path if module else TOP
     home = packages.home(files, path)
     is_built = packages.is_built(files, home)

@@ -81,21 +81,17 @@ class Evidence:
 
     def programs(self) -> Iterator[Need]:
         """The programs that the import has started, or that the code starts."""
-        found = dict[str, tuple[str, bool]]()
-        for file in self.loaded:
-            text = self.files.text(file).decode(errors="replace")
-            for match in STARTS.finditer(text):
-                at, is_started = f"{file}:{text.count(chr(10), 0, match.start()) + 1}", "subprocess" in text
-                found[match[1] or match[2]] = at, bool(match[1] or is_started)
-        found |= {name: (at, True) for name, at in self.uses.programs.items()}
-        for name, (at, is_started) in sorted(found.items()):
+        found = {
+            match[1] or match[2]: f"{file}:{match.string.count(chr(10), 0, match.start()) + 1}"
+            for file in self.loaded
+            for match in STARTS.finditer(self.files.text(file).decode(errors="replace"))
+        }
+        for name, at in sorted((found | self.uses.programs).items()):
             short = os.path.basename(name)  # noqa: PTH119
             is_name = re.fullmatch(r"(/[\w./+-]+/)?\w[\w+-]*", name)
             if is_name and not NOT_ASKED.fullmatch(short) and short not in self.uses.commands:
                 need: Need = {"kind": "program", "name": name, "at": at}
-                if short in PACKAGE_OF:
-                    need["package"] = PACKAGE_OF[short]
-                yield need if is_started else {**need, "optional": True}
+                yield {**need, "package": PACKAGE_OF[short]} if short in PACKAGE_OF else need
 
     @cached_property
     def _top(self) -> Path:

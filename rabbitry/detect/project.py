@@ -234,9 +234,7 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
     together = deployments.together(*[start.process for start in starts] or deployments.processes[:1])
     project.steps = steps.find(site, deployments.processes, dict.fromkeys(together), server, bool(worker))
     taken |= {command: dict(command.pairs()) for command in project.steps.commands}
-    if beat := next(deployments.starts(workers.is_beat), None):
-        project.others["stack_app_scheduler"] = workers.scheduler(deployments)
-        taken[beat.command] = (*workers.COMMON, "-S")
+    project.others["stack_app_scheduler"] = workers.scheduler(files, deployments)
     project.workers = workers.workers(deployments, worker) if worker else ()
     for found in project.workers:
         taken[found.command] = (*taken.get(found.command, ()), *found.options)

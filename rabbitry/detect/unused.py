@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator, Set
 from pathlib import PurePosixPath
 
-from rabbitry.detect import database, packages, workers
+from rabbitry.detect import database, packages
 from rabbitry.detect.deployment.process import Stage, stage_of
 from rabbitry.detect.deployment.shell import SERVERS
 from rabbitry.detect.installation import Installation
@@ -25,8 +25,9 @@ MOST = 3
 
 def files(layout: Layout, used: Set[PurePosixPath]) -> Iterator[str]:
     """A line for each such file that is not among the `used` ones, with what to do."""
-    starts = layout.deployments.starts(workers.hands_over_to_worker)
+    starts = [*layout.deployments.starts(bool)]
     read = {file for start in starts for file in (start.command.file, start.process.deployment)}
+    read -= {start.command.file for start in starts if "multi" in start.command.words}
     found: dict[PurePosixPath, dict[str, str]] = {}
     for file in sorted(name for name in layout.files.names - read if stage_of(name) != Stage.DEVELOPMENT):
         is_configuring = CONFIGURING.fullmatch(file.suffix) and not file.name.lower().startswith("readme")

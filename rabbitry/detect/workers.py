@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from rabbitry.detect.deployment.deployments import Deployments, Start
 from rabbitry.detect.deployment.process import Command, Stage, Stated
+from rabbitry.detect.parsing.source_files import TOP, SourceFiles
 
 POOLS = ("prefork", "solo", "threads", "eventlet", "gevent")
 # {key in stack_workers: its options}
@@ -23,6 +24,12 @@ OPTIONS = {
 }
 # The options that other variables stand for.
 COMMON = ("-A", "--app", "-B", "--beat", "--scheduler")
+# Files that are not followed, and in which a command may name the application or the scheduler.
+MENTIONING = re.compile(
+    r"(?i)(?!.*(test|example))([^/]+/){,2}(readme[^/]*|makefile|[^/]*\.(sh|service|conf|toml))"
+)
+APPLICATION = r"\bcelery +(?:worker +)?(?:-A|--app)[ =]+([\w.:]*\w)"
+SCHEDULER = r"\bcelery .* beat .*(?:-S|--scheduler)[ =]+([\w.:]*\w)"
 DJANGO_SCHEDULER = "django_celery_beat.schedulers:DatabaseScheduler"
 
 
@@ -84,12 +91,19 @@ def workers(deployments: Deployments, first: Start) -> list[Worker]:
     return [*found.values()]
 
 
-def scheduler(deployments: Deployments) -> Stated | None:
+def mentioned(files: SourceFiles, pattern: str) -> Iterator[Stated]:
+    """What the group of a `pattern` finds in the project's scripts, services and README."""
+    for file in sorted(name for name in files.names if MENTIONING.fullmatch(str(name))):
+        yield from (Stated(text, file) for text in re.findall(pattern, files.decoded(file)))
+
+
+def scheduler(files: SourceFiles, deployments: Deployments) -> Stated | None:
     """The scheduler class that the project's first command for beat names. A worker's `-S` is none."""
-    if not (beat := next((start.command for start in deployments.starts(is_beat)), None)):
-        return None
-    name = beat.option("--scheduler") if is_worker(beat) else beat.option("--scheduler", "-S")
-    return beat.stating(DJANGO_SCHEDULER if name == "django" else name) if name else None
+    if beat := next((start.command for start in deployments.starts(is_beat)), None):
+        named = beat.stating(beat.option("--scheduler", *(() if is_worker(beat) else ["-S"])))
+    else:
+        named = next(mentioned(files, SCHEDULER), Stated("", TOP))
+    return replace(named, text=DJANGO_SCHEDULER) if named.text == "django" else named if named.text else None
 
 
 def _arguments(command: Command) -> list[str]:

@@ -238,7 +238,7 @@ class AsItIs:
         """The scheduler that the settings or the project's own command for beat name, and that file."""
         if stated := self.place.description.scheduler:
             return stated, str(SETTINGS)
-        named = scheduler(self.project.layout.deployments)
+        named = scheduler(self.project.layout.files, self.project.layout.deployments)
         return (named.text, f"as in {named.where}") if named else None
 
     def _beats(self) -> Iterator[Command]:

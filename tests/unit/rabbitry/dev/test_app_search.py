@@ -22,6 +22,7 @@ def tried(folder, files):
     ("files", "module"),
     [
         ({"mill/celery.py": HIDDEN}, "mill.celery"),
+        ({"tasks.py": "from celery import current_app as celery\ncelery.task(lambda: 1)"}, "tasks"),
         ({"src/oven/__init__.py": HIDDEN}, "oven"),
         ({"tasks.py": f'{HIDDEN}os.environ["CELERY_BROKER_URL"]'}, "tasks"),
     ],

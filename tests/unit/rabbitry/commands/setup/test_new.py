@@ -180,8 +180,8 @@ def test_a_source_decides_what_its_files_tell(tmp_path: Path, capsys: pytest.Cap
         },
     }
     assert said == [
-        "found    the Celery application `config.celery_app`, Django's migrations, PostgreSQL; could only read "
-        "the files, since no virtual environment was found",
+        "found    the Celery application `config.celery_app`, Django's migrations, PostgreSQL; could only "
+        "read the files, since no virtual environment was found",
         f"edit     {WRITTEN[1]}: your database's address in stack_app_database_url (docs/database.md)",
         f"edit     {WRITTEN[1]}: values for DJANGO_ADMIN_URL, STRICT",
     ]
