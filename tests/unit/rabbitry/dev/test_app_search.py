@@ -22,7 +22,7 @@ def tried(folder, files):
     ("files", "module"),
     [
         ({"mill/celery.py": HIDDEN}, "mill.celery"),
-        ({"tasks.py": "from celery import current_app as celery\ncelery.task(lambda: 1)"}, "tasks"),
+        ({"tasks.py": "from celery import current_app as celery\n@celery.task\ndef add(): ..."}, "tasks"),
         ({"src/oven/__init__.py": HIDDEN}, "oven"),
         ({"tasks.py": f'{HIDDEN}os.environ["CELERY_BROKER_URL"]'}, "tasks"),
     ],
