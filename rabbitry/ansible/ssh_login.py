@@ -26,6 +26,7 @@ from rabbitry.ansible import logins, ssh_access
 from rabbitry.ansible.ssh_access import AccessReport, HostAccess
 from rabbitry.controller import programs, sudo
 from rabbitry.errors import Fault, StackError
+from rabbitry.installation import PRODUCT
 from rabbitry.stack import absent
 from rabbitry.stack.environment import Environment
 
@@ -42,9 +43,11 @@ IDLE = 5
 # Runs the first of the programs in $0 that the host has.
 FIRST = 'for one in $0; do command -v "$one" >/dev/null && exec "$one" "$@"; done; exec python3 "$@"'
 DENIED = re.compile(r"Permission denied|key verification failed")
-# A host that is silent for 6 s at the login, or for 12 s later, cannot be reached.
+# A host that is silent for 6 s at the login cannot be reached.
 LOGIN_PATIENCE = ("-o", "ConnectTimeout=6")
-PATIENCE = (*LOGIN_PATIENCE, "-o", "ServerAliveInterval=3", "-o", "ServerAliveCountMax=3")
+# ansible.cfg says how long it may be silent later. Commands keep that if an inventory replaces `ssh_args`.
+KEEP_ALIVE = re.findall(r"-o ServerAlive\S+", (PRODUCT / "ansible.cfg").read_text(encoding="utf-8"))
+PATIENCE = (*LOGIN_PATIENCE, *shlex.split(" ".join(KEEP_ALIVE)))
 LOST = re.compile(r"connect to host|[Tt]imed out|Timeout, server|No route|Could not resolve hostname")
 # `-k`: sudo neither uses nor makes a ticket, so it reads the password from standard input each time.
 FREE, WITH_PASSWORD = "{sudo} -n --", "{sudo} -k -S -p '' --"
