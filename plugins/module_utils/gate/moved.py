@@ -7,11 +7,11 @@ import re
 from collections.abc import Collection, Iterator
 from pathlib import Path
 
-from ..host import accounts, files, layout, trees
+from ..host import accounts, files, layout, mounts, trees
 from .ledgers import AllLedgers
 
 # File systems whose files other hosts may use too.
-SHARED = re.compile(r" - (nfs|cifs|smb|ceph|fuse|9p|virtiofs|gfs|ocfs|lustre)")
+SHARED = re.compile(r"nfs|cifs|smb|ceph|fuse|9p|virtiofs|gfs|ocfs|lustre")
 
 
 def is_followed(link: Path) -> bool:
@@ -19,9 +19,8 @@ def is_followed(link: Path) -> bool:
     if files.behind_link(link) == link:
         return False
     device = link.stat().st_dev
-    number = f"{os.major(device)}:{os.minor(device)}"
-    lines = [] if layout.is_darwin() else os.fsdecode(trees.MOUNTS.read_bytes()).splitlines()
-    return not any(line.split(" ")[2] == number and SHARED.search(line) for line in lines)
+    table = [] if layout.is_darwin() else mounts.read()
+    return not any(mount.device == device and SHARED.match(mount.kind) for mount in table)
 
 
 def links(tree: Path) -> Iterator[Path]:

@@ -16,14 +16,13 @@ from pathlib import Path
 from typing import TypedDict
 
 from ..messages.errors import HintedError, as_hinted
-from . import files, programs
+from . import files, mounts, programs
 from .accounts import name_of_id
 from .layout import is_darwin
 
 RUN, ENTER, READ, WRITE = "run", "enter", "read", "write"
 LETTERS = {RUN: "rx", ENTER: "x", READ: "r", WRITE: "rw"}
 BITS = {"r": 4, "w": 2, "x": 1}
-MOUNTS = Path("/proc/self/mountinfo")
 # Linux's attributes of a file: {bit: (name, letter of chattr)}.
 ATTRIBUTES = {0x10: ("immutable", "i"), 0x20: ("append-only", "a")}
 # The same on macOS, with the words of chflags.
@@ -79,7 +78,7 @@ def of_filesystem(action: str, path: str) -> Obstacle | None:
         if action == WRITE and filesystem.f_flag & os.ST_RDONLY:
             command = f"sudo mount -o remount,{'bind,' if is_own else ''}rw {where}"
             remark = remark if is_own else "first check in `dmesg` whether the disk has errors"
-            return _found(f"`{point}` is mounted read-only", command if MOUNTS.exists() else "", remark)
+            return _found(f"`{point}` is mounted read-only", command if mounts.TABLE.exists() else "", remark)
         if action == WRITE and filesystem.f_files and not filesystem.f_favail:
             return _found(f"the disk of `{point}` has no free inodes, so no file can be created on it")
         if action == WRITE and filesystem.f_blocks and not filesystem.f_bavail:
@@ -148,10 +147,8 @@ def _found(message: str, command: str = "", remark: str = "", path: str = "") ->
 def _mount(path: str) -> tuple[str, bool]:
     """The mount point of a path, and whether its filesystem is writable at other mount points."""
     real, found = Path(os.path.realpath(path)), {}
-    for line in files.text_or_empty(MOUNTS).splitlines():
-        words = line.split()
-        point = re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), words[4])
-        found[point] = "rw" in words[-1].split(",")
+    with suppress(OSError):
+        found = {mount.point: "rw" in mount.options for mount in mounts.read()}
     point = next(str(one) for one in (real, *real.parents) if str(one) in found or os.path.ismount(one))
     return point, found.get(point, False)
 

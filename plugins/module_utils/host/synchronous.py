@@ -13,6 +13,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from . import mounts
 from .files import attributes
 from .layout import is_darwin
 
@@ -22,7 +23,6 @@ SET_FLAGS = 0x40006602 | struct.calcsize("l") << 16
 WRITES, FOLDERS = 0x8, 0x10000
 # On btrfs new files do not inherit the attributes, and ZFS and NFS have none.
 FILESYSTEMS = ("ext2", "ext3", "ext4", "xfs", "overlay")
-MOUNTS = Path("/proc/self/mountinfo")
 
 
 def is_possible(path: Path) -> bool:
@@ -30,9 +30,7 @@ def is_possible(path: Path) -> bool:
     if is_darwin():
         return False
     device = next(one for one in (path, *path.parents) if os.path.exists(one)).stat().st_dev  # noqa: PTH110
-    rows = (line.split() for line in os.fsdecode(MOUNTS.read_bytes()).splitlines())
-    number = f"{os.major(device)}:{os.minor(device)}"
-    return any(row[2] == number and row[row.index("-", 6) + 1] in FILESYSTEMS for row in rows)
+    return any(mount.device == device and mount.kind in FILESYSTEMS for mount in mounts.read())
 
 
 def lacking(top: Path) -> list[str]:

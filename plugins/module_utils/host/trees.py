@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import errno
 import os
-import re
 import shlex
 import shutil
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from . import files, layout, processes
-
-MOUNTS = Path("/proc/self/mountinfo")
+from .mounts import read as read_mounts
 
 
 class Stays(OSError):
@@ -73,9 +71,7 @@ def mounts(path: Path) -> list[Path]:
             return [path]
         return [one for child in path.iterdir() for one in mounts(child)] if is_directory(path) else []
     real = f"{path.parent.resolve() / path.name}/"
-    # The kernel writes blanks and backslashes as octal numbers.
-    written = (line.split(" ")[4] for line in os.fsdecode(MOUNTS.read_bytes()).split("\n") if line)
-    points = {re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), f"{name}/") for name in written}
+    points = {f"{mount.point}/" for mount in read_mounts()}
     return sorted(path / point.removeprefix(real) for point in points if point.startswith(real))
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, synchronous
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, mounts, synchronous
 
 
 def has_attribute(path):
@@ -19,12 +19,12 @@ def test_the_file_system_decides_also_for_a_folder_that_is_not_made_yet(
     tmp_path, monkeypatch, kind, is_possible
 ):
     device = tmp_path.stat().st_dev
-    mounts = tmp_path / "mountinfo"
-    mounts.write_text(
+    table = tmp_path / "mountinfo"
+    table.write_text(
         "1 0 999:1 / / rw - ext4 /dev/a rw\n"
         f"2 1 {os.major(device)}:{os.minor(device)} / /srv rw shared:1 - {kind} /dev/b rw\n"
     )
-    monkeypatch.setattr(synchronous, "MOUNTS", mounts)
+    monkeypatch.setattr(mounts, "TABLE", table)
     assert synchronous.is_possible(tmp_path / "rabbitmq/mnesia") == is_possible
 
 

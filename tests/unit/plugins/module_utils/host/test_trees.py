@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes, programs, trees
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import mounts, processes, programs, trees
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import application_data
@@ -25,7 +25,7 @@ def mount(tmp_path_factory, monkeypatch):
     """Makes a folder with one file, and enters it into a table of mounts in the kernel's form."""
     table = tmp_path_factory.mktemp("proc") / "mountinfo"
     table.write_text("21 1 8:1 / / rw - ext4 /dev/sda1 rw\n")
-    monkeypatch.setattr(trees, "MOUNTS", table)
+    monkeypatch.setattr(mounts, "TABLE", table)
     monkeypatch.setattr(trees.layout, "is_darwin", lambda: False)
 
     def add(point: Path) -> None:
@@ -62,7 +62,7 @@ def test_all_but_the_mount_goes_also_behind_a_link(tmp_path: Path, mount) -> Non
 
 
 def test_without_the_table_of_mounts_nothing_goes(tmp_path: Path, mount) -> None:
-    trees.MOUNTS.unlink()
+    mounts.TABLE.unlink()
     with pytest.raises(FileNotFoundError):
         trees.delete(tmp_path)
     assert tmp_path.exists()

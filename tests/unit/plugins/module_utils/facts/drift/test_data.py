@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate import moved
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import mounts, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.placement.uninstall_report import UninstallReport
 from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import application_data
@@ -140,7 +140,7 @@ def test_a_link_to_a_network_file_system_is_not_followed(tmp_path, monkeypatch, 
     (tmp_path / "data").mkdir()
     device = move(tmp_path / "data", tmp_path / "disk").stat().st_dev
     (tmp_path / "mounts").write_text(f"1 0 {os.major(device)}:{os.minor(device)} / /mnt rw - {kind} a rw\n")
-    monkeypatch.setattr(moved.trees, "MOUNTS", tmp_path / "mounts")
+    monkeypatch.setattr(mounts, "TABLE", tmp_path / "mounts")
     assert moved.is_followed(tmp_path / "data") is is_followed
 
 

@@ -16,7 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure impor
     network,
     trial,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import obstacles
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import mounts, obstacles
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import failure
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
@@ -142,7 +142,7 @@ def test_an_error_about_a_semaphore_implies_its_folder(monkeypatch):
 def test_a_mount_is_named_with_its_option(tmp_path, monkeypatch, action, changes, options, said, command):
     (tmp_path / "mounts").write_text(f"1 1 0:1 / {tmp_path.resolve()} rw - ext4 /dev/a {options}\n")
     filesystem = {"f_flag": 0, "f_files": 9, "f_favail": 9, "f_blocks": 9, "f_bavail": 9} | changes
-    monkeypatch.setattr(obstacles, "MOUNTS", tmp_path / "mounts")
+    monkeypatch.setattr(mounts, "TABLE", tmp_path / "mounts")
     monkeypatch.setattr(os, "statvfs", lambda _: SimpleNamespace(**filesystem))
     found = obstacles.of_path(USER, action, str(tmp_path / "mounts"))
     assert said in found["message"]
