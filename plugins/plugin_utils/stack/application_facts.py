@@ -46,7 +46,7 @@ class AppFacts(TypedDict, total=False):
     import_seconds: float
     """How long its last trial import took."""
     limits_dead_letters: bool
-    """True if it was set up with a limit for dead letters."""
+    """Whether it was set up with a limit for dead letters, which a new application gets."""
     db: int
     module: str
     with_keys: list[int]
@@ -69,6 +69,24 @@ class ImportedApp(TypedDict, total=False):
 
 def read(state: str) -> dict[str, AppFacts]:
     """The facts of each application by its label; {} when there is no readable file."""
+    return {label: in_present_form(facts) for label, facts in _stored(state).items()}
+
+
+def in_present_form(facts: AppFacts) -> AppFacts:
+    """Add to stored facts what earlier releases meant by leaving a key out.
+
+    They kept all dead letters, and gave classic queues to the Celery set 5.6. What is added is not saved, so
+    that a host's own record can still fill the key.
+    """
+    implied: AppFacts = {"limits_dead_letters": False} if "defaults" in facts else {}
+    types = {Queue.of(queue).type for queue in facts.get("queues", {}).values()}
+    was_quorum = facts.get("has_quorum") or (facts.get("defaults") == STACK and "quorum" in types)
+    if types and not was_quorum and numbers(facts.get("report", {}).get("celery", "")) < (5, 7):
+        implied["has_classic"] = True
+    return implied | facts
+
+
+def _stored(state: str) -> dict[str, AppFacts]:
     saved: dict[str, AppFacts] = (
         files.json_or_empty(dry_state.state_for_run(Path(state)) / FILE) if state else {}
     )
@@ -120,25 +138,6 @@ def knows_defaults(state: str, labels: Sequence[str]) -> bool:
     return all("defaults" in known.get(label, {}) for label in labels)
 
 
-def limits_dead_letters(facts: AppFacts) -> bool:
-    """Whether the application's dead letters get the default limit. An application that was set up before
-    Rabbitry had that limit keeps all of them.
-    """
-    return bool(facts.get("limits_dead_letters", "defaults" not in facts))
-
-
-def has_classic(facts: AppFacts) -> bool:
-    """Whether the stack has given the application classic queues.
-
-    Earlier releases did not save this fact. They gave them to the Celery set 5.6.
-    """
-    if "has_classic" in facts:
-        return facts["has_classic"]
-    types = {Queue.of(queue).type for queue in facts.get("queues", {}).values()}
-    was_quorum = facts.get("has_quorum") or (facts.get("defaults") == STACK and "quorum" in types)
-    return bool(types) and not was_quorum and numbers(facts.get("report", {}).get("celery", "")) < (5, 7)
-
-
 def forget_classic(state: str) -> None:
     """Save that the stack was removed with its classic queues, so that a new cluster gets quorum queues."""
     for label in read(state):
@@ -153,7 +152,7 @@ def remember_report(app: ImportedApp, report: Mapping[str, Any]) -> bool:
     """
     state, label = app["directory"], app["label"]
     with locked(dry_state.state_for_run(Path(state))) as directory:
-        saved = read(state)
+        saved = _stored(state)
         before = saved.get(label, {})
         defaults: AppFacts = {"defaults": app["defaults"]} if "defaults" in app else {}
         queues = before.get("queues", {}) if before.get("defaults") == app.get("defaults") else {}
@@ -170,7 +169,7 @@ def remember_report(app: ImportedApp, report: Mapping[str, Any]) -> bool:
         kind = app.get("imposed_type") or ("quorum" if before.get("has_quorum") else "")
         now["has_quorum"] = app.get("defaults") != STACK and kind == "quorum"
         now["has_classic"] = app.get("imposed_type") == "classic"
-        if limits_dead_letters(before):
+        if in_present_form(before).get("limits_dead_letters", True):
             now["limits_dead_letters"] = True
         limits = [before.get("limit_before", 0), Report.of(before.get("report", {})).longest_task]
         now["limit_before"] = max(limits) if app.get("deploys") else 0
@@ -182,7 +181,7 @@ def remember(state: str, label: str, *, only_missing: bool = False, **facts: Unp
     `only_missing`, facts that are already saved stay as they are.
     """
     with locked(dry_state.state_for_run(Path(state))) as directory:
-        saved = read(state)
+        saved = _stored(state)
         before = saved.get(label, {})
         return _save(directory, saved | {label: facts | before if only_missing else before | facts})
 

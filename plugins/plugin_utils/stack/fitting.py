@@ -15,7 +15,7 @@ from ...module_utils.stack.model_settings import is_own_backend, replaced_backen
 from ..schema.app_types import App, DeclaredApp
 from ..schema.stack_types import Worker
 from ..schema.value_types import Definition
-from .application_facts import AppFacts, has_classic, limits_dead_letters
+from .application_facts import AppFacts
 from .application_report import Binding, Queue, Report
 from .brokers import RABBITMQ
 from .celery_settings import celery_timeouts
@@ -78,7 +78,7 @@ def fit_app(app: DeclaredApp, facts: AppFacts, around: Surroundings) -> App:
         # The functions below, and the caller, add the other keys.
         **cast(App, app),
         "defaults": defaults,
-        "limits_dead_letters": limits_dead_letters(facts),
+        "limits_dead_letters": facts.get("limits_dead_letters", True),
         "celery_set": celery_set,
         "results": _results(app, report),
         "own_results": app["results"] == "auto",
@@ -115,7 +115,7 @@ def _queue_type(facts: AppFacts, celery_set: str, around: Surroundings, wants_qu
         has_copies = facts.get("has_quorum") and (around.is_clustered or not wants_quorum)
         return "quorum" if has_copies and around.broker == RABBITMQ else "classic"
     if wants_quorum:
-        return "classic" if has_classic(facts) else "quorum"
+        return "classic" if facts.get("has_classic") else "quorum"
     return "quorum" if facts.get("has_quorum") else SETS.get(celery_set, SETS[NEWEST])["queue_type"]
 
 

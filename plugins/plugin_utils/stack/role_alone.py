@@ -13,7 +13,7 @@ from ...module_utils.releases.installed import InstalledApplication
 from ..schema.app_keys import entry_defaults
 from ..schema.app_types import DeclaredApp
 from ..schema.stack_types import AppSettings, Worker
-from .application_facts import AppFacts, limits_dead_letters
+from .application_facts import AppFacts, in_present_form
 from .fitting import LONGEST_TASK, Surroundings, fit_app
 from .loader_variables import CELERY, STACK
 
@@ -41,11 +41,11 @@ def celery_app_defaults(
         return dict(given)
     if installed is None or has_settings:
         return {"defaults": STACK, **given}
-    facts = cast(AppFacts, installed.get(app, {}))
+    facts = in_present_form(cast(AppFacts, installed.get(app, {})))
     return {
         "defaults": facts.get("defaults", CELERY),
         "queue_type": "quorum" if facts.get("has_quorum") else "",
-        "limits_dead_letters": limits_dead_letters(facts),
+        "limits_dead_letters": facts.get("limits_dead_letters", True),
         **given,
     }
 

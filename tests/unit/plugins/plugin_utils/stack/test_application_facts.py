@@ -16,7 +16,7 @@ def test_facts_of_an_application_are_put_to_those_that_are_known(tmp_path: Path)
     assert not application_facts.remember(state, "shop", celery_set="5.6")
     assert application_facts.remember(state, "mail", queues={})
     assert application_facts.read(state) == {
-        "shop": {"celery_set": "5.6", "queues": {"mails": {}}},
+        "shop": {"celery_set": "5.6", "queues": {"mails": {}}, "has_classic": True},
         "mail": {"queues": {}},
     }
     assert (tmp_path / "state" / application_facts.FILE).stat().st_mode & 0o777 == 0o600
@@ -74,4 +74,11 @@ def test_a_deployment_takes_no_queue_away(tmp_path: Path) -> None:
 def test_what_a_host_says_replaces_nothing_that_is_known(tmp_path: Path) -> None:
     application_facts.remember(str(tmp_path), "app", celery_set="5.6")
     application_facts.remember(str(tmp_path), "app", only_missing=True, celery_set="5.7", defaults="stack")
-    assert application_facts.read(str(tmp_path)) == {"app": {"celery_set": "5.6", "defaults": "stack"}}
+    facts = application_facts.read(str(tmp_path))["app"]
+    assert facts == {"celery_set": "5.6", "defaults": "stack", "limits_dead_letters": False}
+
+
+def test_what_a_missing_key_means_is_not_saved_so_a_host_can_still_say_it(tmp_path: Path) -> None:
+    for facts in ({"defaults": "celery"}, {"db": 1}, {"limits_dead_letters": True}):
+        application_facts.remember(str(tmp_path), "app", only_missing=True, **facts)
+    assert application_facts.read(str(tmp_path))["app"]["limits_dead_letters"]
