@@ -216,7 +216,5 @@ class Application:
             _, mark, rest = done.output.rpartition(f"\n{ANSWER}")
             if mark:
                 return dict(json.JSONDecoder().raw_decode(rest)[0])
-            if "No module named rabbitry_call" in done.errors:
-                raise StackError(f"{where} was set up by an earlier release of Rabbitry", "./inv up")
             raise StackError(f"{where} cannot be imported", "./inv doctor", done.errors.splitlines()[-15:])
         raise StackError.of(faults) if faults else StackError(f"no host runs `{self.name}`", "./inv status")

@@ -55,10 +55,8 @@ def preparing(environment: Environment, app: str) -> Iterator[None]:
 
 def read(environment: Environment, app: str) -> DevState | None:
     """The state of the `dev` that runs an application; None without one."""
-    if not dev_lock.holder(environment, app):
-        return None
-    # An earlier release of `dev` writes none.
-    return DevState(**json.loads(files.read(_path(environment, app)) or b'{"phase": "started"}'))
+    content = dev_lock.holder(environment, app) and files.read(_path(environment, app))
+    return DevState(**json.loads(content)) if content else None
 
 
 def faults(environment: Environment, app: str, *, only_workers: bool = True) -> list[Fault]:

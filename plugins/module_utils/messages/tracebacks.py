@@ -22,8 +22,6 @@ BUILD = ("[stdout]", "[stderr]")
 BUILD_ERROR = re.compile(r"(?:error|exception)(?:\[\w+\])?:|not found|cannot find", re.IGNORECASE)
 # What the journal puts before each line.
 PREFIX = re.compile(r"\d{4}-\d\d-\d\dT\S+ \S+ \S+\[\d+\]: ?")
-# Workers and beats of earlier releases log each tick.
-TICK = re.compile(r"rabbitry\.probe\.tick(?:\[\S+\] (?:received|succeeded)|\)$)")
 # How many lines of an exception's message are read, and how many of its frames are shown.
 MESSAGE_LINES, FRAMES = 30, 3
 LONG_LINE = 118
@@ -87,10 +85,8 @@ def essentials(lines: Sequence[str]) -> list[str]:
 
 
 def with_content(lines: Sequence[str]) -> list[str]:
-    """A program's output without blank lines, underlinings and the lines of Rabbitry's task `tick`."""
-    return [
-        line.rstrip() for line in lines if PREFIX.sub("", line).strip(" \t\r\n^~") and not TICK.search(line)
-    ]
+    """A program's output without blank lines and underlinings."""
+    return [line.rstrip() for line in lines if PREFIX.sub("", line).strip(" \t\r\n^~")]
 
 
 def with_first_cause(lines: Sequence[str], most: int) -> list[str]:

@@ -75,20 +75,10 @@ def _build_mail(message: Message, sender: str, to: str) -> EmailMessage:
 
 
 def _log_in(session: smtplib.SMTP, login: str) -> None:
-    """Log in as `user:password`, both quoted as in a URL; or quoted twice, as release 1.0.0 needed them."""
-    user, password = map(unquote, login.partition(":")[::2])
-    try:
-        _authenticate(session, user, password)
-    except smtplib.SMTPAuthenticationError:
-        if (unquote(user), unquote(password)) == (user, password):
-            raise
-        _authenticate(session, unquote(user), unquote(password))
-
-
-def _authenticate(session: smtplib.SMTP, user: str, password: str) -> None:
-    """Log in at a mail server, also with a user or password outside ASCII, which smtplib's `login`
-    refuses.
+    """Log in as `user:password`, both quoted as in a URL; also with letters outside ASCII, which smtplib's
+    `login` refuses.
     """
+    user, password = map(unquote, login.partition(":")[::2])
     if f"{user}{password}".isascii():
         session.login(user, password)
         return

@@ -134,10 +134,7 @@ def _schedule_fault(one: Found) -> Fault | None:
         hint = f"./inv logs {beat.service}" if beat else "./inv doctor"
         return Fault(f"the entries of `{one.app}` could not be listed: {one.schedule.fault}", hint)
     if beat and one.schedule is None:
-        message = (
-            f"`{beat.service}` has not written its schedule: it does not run, or is of an earlier release"
-        )
-        return Fault(message, "./inv up")
+        return Fault(f"`{beat.service}` has not written its schedule: it does not run", "./inv up")
     return None
 
 

@@ -6,7 +6,6 @@ document from standard input. Beats that agree by Redis keep all this there; a t
 
 import dbm
 import json
-import os
 import shelve
 import shutil
 import sys
@@ -111,17 +110,7 @@ def take_over(scheduler: Scheduler) -> None:
 
 
 def main(verb: str, folder: Path) -> None:
-    """Run the verb `read` or `leave` on beat's folder.
-
-    Rabbitry up to 1.5.0 starts this as root, and a colleague may still have that. It then becomes the
-    folder's owner before it unpickles the schedule.
-    """
-    if os.geteuid() == 0:
-        owner = folder.stat()
-        os.chdir("/")
-        os.setgroups([])
-        os.setgid(owner.st_gid)
-        os.setuid(owner.st_uid)
+    """Run the verb `read` or `leave` on beat's folder, as beat's account: the schedule is a pickle."""
     # Entries may be of the application's own classes.
     sys.path.append(str(Path(__file__).parents[1] / "current"))
     if verb == "read":

@@ -77,7 +77,7 @@ def test_a_journal_is_cut_down_to_the_exceptions_and_has_no_ticks() -> None:
         *("Traceback (most recent call last):", '  File "/opt/rabbitry/current/shop.py", line 3', "    go()"),
         *("OSError: first", "", "During handling of the above exception, another exception occurred:", ""),
         *("Traceback (most recent call last):", '  File "/x/site-packages/a.py", line 1', "ValueError: last"),
-        *("Main process exited", "Stopped", "Task rabbitry.probe.tick[3ec2] received"),
+        *("Main process exited", "Stopped"),
     ]
     prefix = "2026-11-23T19:00:42+00:00 web1 launch[1090]: "
     shown = [line.removeprefix(prefix) for line in with_first_cause([prefix + one for one in lines], 3)]

@@ -192,7 +192,6 @@ def test_mail_has_a_subject_and_the_text(mail: Mail, news: Message) -> None:
         ("a%23b%3Fc%40d%26e%3D", "a#b?c@d&e="),
         ("a+b/c#d?e@f&g:[==", "a+b/c#d?e@f&g:[=="),
         ("a%252Fb", "a%2Fb"),
-        ("a%252Fb", "a/b"),  # as release 1.0.0 needed it
     ],
 )
 def test_a_mail_password_arrives_as_it_is_meant(
