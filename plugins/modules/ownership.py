@@ -64,16 +64,16 @@ import socket
 from functools import partial
 
 from ..module_utils.arguments.ownership import ARGUMENTS
-from ..module_utils.facts.drift.ownership import Ownership
 from ..module_utils.messages.errors import HintedError
 from ..module_utils.messages.phrases import some
 from ..module_utils.module import ansible_module
 from ..module_utils.records.changes import Changes
 from ..module_utils.records.ledger import load_all
+from ..module_utils.repair.ownership import OwnershipRepair
 from ..module_utils.services import request, restarts, supervisor
 
 
-def _restart_failed(ownership: Ownership, login: restarts.Login | None) -> list[str]:
+def _restart_failed(ownership: OwnershipRepair, login: restarts.Login | None) -> list[str]:
     """Restart a broker that has stopped working; returns the sentences on missing files.
 
     No service must start without its files, so with such a loss it raises HintedError if one does not work.
@@ -99,7 +99,7 @@ def main() -> None:
     with ansible_module(ARGUMENTS, result) as module:
         changes, password = Changes(check=module.check_mode), module.params["backend_password"]
         try:
-            ownership = Ownership(load_all(), changes=changes, password=password)
+            ownership = OwnershipRepair(load_all(), changes=changes, password=password)
             faults = ownership.restore()
             if not faults:
                 result["missing"] = _restart_failed(ownership, module.params["broker"])

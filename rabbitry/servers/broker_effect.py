@@ -18,10 +18,7 @@ from rabbitry.stack.model import Stack
 
 def read(clients: Clients) -> BrokerObjects:
     """The objects in the virtual host of the clients' application. Raises Refused and OSError."""
-    vhost = clients.stack.app.path
-    # Statistics are seconds old; without them the list names the policy that applies now.
-    paths = f"queues/{vhost}?disable_stats=true", f"policies/{vhost}", f"bindings/{vhost}"
-    return BrokerObjects.from_answers(VhostObjects(*map(clients.management, paths)))
+    return BrokerObjects.from_answers(VhostObjects.ask(clients.management, clients.stack.app.path))
 
 
 def route_faults(stack: Stack, objects: BrokerObjects) -> list[Fault]:

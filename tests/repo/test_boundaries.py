@@ -139,6 +139,7 @@ LOOKING_AT_ALL = (
     HOST / "maintenance",
     HOST / "facts/preflight",
     HOST / "facts/drift",
+    HOST / "repair",
     HOST / "uninstall",
     HOST / "watch",
     HOST / "checks",

@@ -203,6 +203,15 @@ def disks(paths: list[str]) -> list[Disk]:
     return result
 
 
+def resolve(name: str) -> tuple[list[str], str]:
+    """The addresses of a host's name and "", or [] and why it does not resolve."""
+    try:
+        entries = socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)
+    except (OSError, UnicodeError) as error:
+        return [], getattr(error, "strerror", "") or str(error)
+    return sorted({str(entry[4][0]) for entry in entries}), ""
+
+
 def host_name(deadline: float = 2.0) -> HostName:
     """The host's name and the addresses it resolves to.
 
@@ -213,13 +222,6 @@ def host_name(deadline: float = 2.0) -> HostName:
     if platform.system() == "Darwin":
         return {"host_name": name, "addresses": [], "resolve_error": ""}
 
-    def resolve() -> tuple[list[str], str]:
-        try:
-            entries = socket.getaddrinfo(name, None, type=socket.SOCK_STREAM)
-        except (OSError, UnicodeError) as error:
-            return [], str(error)
-        return sorted({str(entry[4][0]) for entry in entries}), ""
-
     late: tuple[list[str], str] = [], f"no answer within {deadline:g} s"
-    addresses, why = in_time({name: resolve}, deadline).get(name, late)
+    addresses, why = in_time({name: lambda: resolve(name)}, deadline).get(name, late)
     return {"host_name": name, "addresses": addresses, "resolve_error": why}

@@ -114,6 +114,13 @@ def family(pid: int, known: Mapping[int, Process]) -> list[int]:
     return [process for process in known if pid in ancestors(process, known)] if pid else []
 
 
+def directory_of(pid: int, proc: Path = PROC) -> str:
+    """A process's working directory on Linux; "" without the right to see it, as in a container."""
+    with suppress(OSError):
+        return str((proc / str(pid) / "cwd").readlink())
+    return ""
+
+
 def is_frozen(pid: int) -> bool:
     """Whether a signal has stopped the process."""
     return (process := find(pid)) is not None and process.state == "T"

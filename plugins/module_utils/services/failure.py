@@ -12,8 +12,6 @@ from pathlib import Path
 
 from ..facts.failure import access, drop_ins, needs
 from ..facts.failure.comparison import drift
-from ..facts.failure.differences import of_service
-from ..facts.failure.facts import Access, Facts, no_access
 from ..facts.failure.own_error import own_error
 from ..facts.failure.trial import CONNECT, KEEP, RESOLVE, Need
 from ..host import files, layout
@@ -23,6 +21,8 @@ from ..records.ledger import Entry, Ledger
 from ..records.ledger_entry import difference
 from .control import Control
 from .description import LAUNCH, Service
+from .differences import of_service
+from .failure_report import Access, Facts, no_access
 from .started_with import STARTED
 
 

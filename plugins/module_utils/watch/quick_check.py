@@ -11,6 +11,7 @@ from ..facts.evidence.question import Question
 from ..facts.sections.services import ServiceState
 from ..facts.sections.status import Status
 from ..records import current_run
+from . import heartbeats
 from .settings import Settings
 
 # Seconds after which a running command is ignored, so that a forgotten one does not silence the watcher.
@@ -65,10 +66,9 @@ def _with_other_hosts(answer: Status, question: Question, releases: Mapping[str,
     """Exchange heartbeats with the other hosts; adds which hosts are gone, and the releases of those with
     a recent heartbeat.
     """
-    notes = hosts.exchange(question, releases)
-    in_use = {name: note["releases"] for name, note in (notes or {}).items() if note["age"] <= hosts.FRESH}
-    silence = 0 if notes is None else hosts.FRESH
-    return replace(answer, gone=hosts.gone_hosts(question, notes), silent_for=silence, in_use=in_use)
+    notes = heartbeats.exchange(question, releases)
+    silence = 0 if notes is None else heartbeats.FRESH
+    return replace(answer, gone=hosts.gone_hosts(question, notes), silent_for=silence, in_use=notes or {})
 
 
 def command_at_work(run: current_run.Run) -> str:

@@ -1,1 +1,1 @@
-"""Compares a host with its ledgers, and restores owners and modes."""
+"""Compares a host with its ledgers."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterable
 from pathlib import Path
 
@@ -46,7 +45,7 @@ def _does_the_work_of(process: processes.Process, entry: Entry, proc: Path) -> b
     if program == "rabbitmq-server":
         return process.name.startswith("beam") and any("rabbitmq" in word for word in words)
     if program == "redis-server":
-        directory = _directory(process.pid, proc) == definition.get("working_dir")
+        directory = processes.directory_of(process.pid, proc) == definition.get("working_dir")
         return process.name == program and (directory or command[1] in words)
     if program == "celery":
         same_home = any(word.startswith(f"{Path(command[0]).parents[2]}/") for word in words[:2])
@@ -56,13 +55,6 @@ def _does_the_work_of(process: processes.Process, entry: Entry, proc: Path) -> b
 
 def _subcommand(words: Iterable[str]) -> str:
     return next((word for word in words if word in SUBCOMMANDS), "")
-
-
-def _directory(pid: int, proc: Path) -> str:
-    try:
-        return os.readlink(proc / str(pid) / "cwd")  # noqa: PTH115 - the kernel's text, " (deleted)" included
-    except OSError:
-        return ""
 
 
 def _daemon(entry: Entry, process: processes.Process) -> ProcessNote:

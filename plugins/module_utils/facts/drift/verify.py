@@ -107,7 +107,7 @@ def ownership_drift(
     """Find wrong owners or modes, damaged packages, closed folders, and Redis servers that cannot save;
     returns these differences, and the signs of an intrusion.
     """
-    ownership = Ownership(ledgers, password=redis_password, is_quick=is_quick)
+    ownership = Ownership(ledgers, is_quick=is_quick)
     differences, suspicions = ownership.closed_folders(), []
     for ledger in ledgers:
         ledger_differences, signs = ownership.drift(ledger)

@@ -7,9 +7,9 @@ from functools import partial
 from ...checks.evidence import Evidence
 from ...records import ledger
 from ...services import supervisor
+from ...services.failure_report import Access, no_access
 from ...stack.model import BACKEND, BROKER
 from ...waiting import in_time
-from ..failure.facts import Access, no_access
 from .question import Question
 
 DEADLINE = 10.0

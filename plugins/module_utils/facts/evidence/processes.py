@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
+import re
 from pathlib import Path
 
-from ...host import ports, processes
+from ...host import files, ports, processes
 from ...host.accounts import name_of_id
 from ...host.layout import is_darwin
 from ...services import supervisor
@@ -25,7 +25,6 @@ def collect(question: Question, proc: Path = processes.PROC) -> list[Process]:
         words = [word for word in process.arguments[:3] if "\n" not in word]
         if not any(program in Path(word).name for word in (process.name, *words) for program in PROGRAMS):
             continue
-        directory, files = _directory_and_limit(proc / str(process.pid))
         stack_processes.append(
             Process(
                 pid=process.pid,
@@ -35,8 +34,8 @@ def collect(question: Question, proc: Path = processes.PROC) -> list[Process]:
                 service=in_jobs.get(process.pid, process.service),
                 unit="" if is_darwin() else ports.unit_of(proc.parent, process.pid),
                 state=process.state,
-                directory=directory,
-                files=files,
+                directory=processes.directory_of(process.pid, proc),
+                files=_most_files(proc / str(process.pid)),
             )
         )
     return stack_processes
@@ -48,12 +47,6 @@ def _services_by_pid(question: Question) -> dict[int, str]:
     return {pid: name for name, state in states.items() for pid in processes.family(state["pid"], known)}
 
 
-def _directory_and_limit(path: Path) -> tuple[str, int]:
-    directory, files = "", 0
-    with suppress(OSError, ValueError, IndexError):
-        limits = (path / "limits").read_text(encoding="ascii", errors="replace").splitlines()
-        line = next(limit for limit in limits if limit.startswith("Max open files"))
-        files = int(line.split()[3])
-        # Read last, since root in a container may not read it for other accounts' processes.
-        directory = str((path / "cwd").readlink())
-    return directory, files
+def _most_files(folder: Path) -> int:
+    found = re.search(r"^Max open files +(\d+)", files.text_or_empty(folder / "limits"), re.MULTILINE)
+    return int(found[1]) if found else 0

@@ -165,12 +165,7 @@ def objects(question: Question) -> dict[str, VhostObjects]:
     api = question.management(end, "monitor", TIMEOUT)
     with suppress(ApiError):
         for app in question.stack.apps:
-            found[app.name] = VhostObjects(
-                # Statistics are seconds old; without them the list names the policy that applies now.
-                queues=api.request("GET", f"/api/queues/{app.path}?disable_stats=true"),
-                policies=api.request("GET", f"/api/policies/{app.path}"),
-                bindings=api.request("GET", f"/api/bindings/{app.path}"),
-            )
+            found[app.name] = VhostObjects.ask(lambda path: api.request("GET", f"/api/{path}"), app.path)
     return found
 
 

@@ -10,9 +10,10 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from ...host import files, synchronous
+from ...host import files, machine, synchronous
 from ...host.accounts import name_of_id
 from ...host.layout import HERE
+from ...rabbitmq import erlang_cookie
 from ..sections.rabbitmq import Cookie, NodeFiles, Resolution
 from .erlang_handshake import accepts
 
@@ -31,7 +32,7 @@ def collect(root: Path = Path("/")) -> NodeFiles:
     """
     folder, environment = _environment(root)
     name, data = environment["NODENAME"], Path(environment["MNESIA_BASE"])
-    home = Path(HERE.user_home) if HERE.prefix else root / "var/lib/rabbitmq"
+    home = erlang_cookie.home(root)
     # The node listens on the same address as epmd.
     address, port = environment.get("ERL_EPMD_ADDRESS") or "127.0.0.1", environment.get("DIST_PORT")
     if address.startswith("$("):
@@ -40,7 +41,7 @@ def collect(root: Path = Path("/")) -> NodeFiles:
     return NodeFiles(
         name=name,
         resolves=resolution(name.rpartition("@")[2]),
-        cookie=cookie(home / ".erlang.cookie", name, (address, int(port or DISTRIBUTION_PORT))),
+        cookie=cookie(home / erlang_cookie.NAME, name, (address, int(port or DISTRIBUTION_PORT))),
         data={
             path.name: _creation_time(path) for path in sorted(data.glob("*@*")) if (path / "quorum").is_dir()
         },
@@ -85,12 +86,8 @@ def flushes(root: Path = Path("/")) -> str:
 
 def resolution(host: str) -> Resolution:
     """Resolve the host name of a RabbitMQ node: its addresses or the error, and whether one is local."""
-    try:
-        entries = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
-    except (OSError, UnicodeError) as error:
-        return Resolution(host, [], getattr(error, "strerror", "") or str(error), here=False)
-    addresses = sorted({str(entry[4][0]) for entry in entries})
-    return Resolution(host, addresses, "", here=any(map(_is_local_address, addresses)))
+    addresses, error = machine.resolve(host)
+    return Resolution(host, addresses, error, here=any(map(_is_local_address, addresses)))
 
 
 def cookie(path: Path, node: str, end: tuple[str, int]) -> Cookie:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import http.client
 import os
 import re
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import closing
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -18,7 +16,6 @@ from ...checks.flow import Flow
 from ...checks.limits import SHORT
 from ...host import ports, processes
 from ...host.layout import HERE
-from ...network import tls
 from ...outcomes.summary import Reader
 from ...records import current_run
 from ...records.ledger import Entry
@@ -26,33 +23,30 @@ from ...releases.history import History, HistoryAnswer, Release
 from ...services import out_of_service, supervisor
 from ...services.readiness import hanging
 from ...stack.broker_figures import BrokerAnswer
-from ...stack.model import BROKER, WATCHER, Endpoint, FlowerEndpoint
+from ...stack.model import BROKER, WATCHER, Endpoint
 from ...virtualenv import requirements
 from ..sections.host import RunMark
-from ..sections.services import Attempt, FlowerAnswer, ServiceState
+from ..sections.services import Attempt, ServiceState
 from ..sections.status import Status
 from ..sections.work import FlowRecord, QueueChanges
-from . import attempts, dropped_messages, flow, host_memory, queue_history, rabbitmq, redis, tasks, upgrades
+from . import (
+    attempts,
+    dropped_messages,
+    flow,
+    flower,
+    host_memory,
+    queue_history,
+    rabbitmq,
+    redis,
+    tasks,
+    upgrades,
+)
 from .question import Question
 from .rabbitmq_figures import TIMEOUT
 
 BACKUP, BACKUP_SETTINGS = "stack-backup", Path(HERE.configuration) / "backup.json"
 # Seconds before a second look at the queues, in which a worker has written what it has begun.
 SECOND_LOOK = 2.5
-
-
-def flower_health(end: FlowerEndpoint, question: Question) -> FlowerAnswer:
-    """Whether the health check of a Flower succeeds, or why it gives no answer."""
-    try:
-        with closing(tls.http(end.host, end.port, TIMEOUT, question.context(end))) as connection:
-            connection.request("GET", f"{end.path}/healthcheck")
-            return FlowerAnswer(healthy=connection.getresponse().status == 200)
-    except ConnectionRefusedError:
-        return FlowerAnswer(fault=f"{end.service} refuses connections at {end.host}:{end.port}")
-    except (OSError, http.client.HTTPException) as error:
-        return FlowerAnswer(fault=f"{end.service} does not answer at {end.host}:{end.port}: {error}")
-    except ValueError as error:
-        return FlowerAnswer(fault=str(error))
 
 
 PACKAGES = ("celery", "kombu", "redis", "flower")
@@ -135,7 +129,7 @@ def servers(
     found = Status(
         broker=broker,
         backend=redis.collect(question),
-        flower=own_flowers(question),
+        flower=flower.collect(question),
         attempts=kept.attempts,
         queue_history=history,
         work=tasks.collect(question, memory.readers if memory else None) if asks_for_all else {},
@@ -216,12 +210,6 @@ def without_servers(question: Question) -> Status:
         releases=histories,
         run=from_json.read(RunMark, {} if question.docker else current_run.last()),
     )
-
-
-def own_flowers(question: Question) -> dict[str, FlowerAnswer]:
-    """The result of the health check of each Flower on this host, by its service's name."""
-    flowers = [app.flower for app in question.stack.apps if app.flower and question.runs(app.flower.service)]
-    return {end.service: flower_health(end, question) for end in flowers}
 
 
 def versions(home: Path) -> dict[str, str]:

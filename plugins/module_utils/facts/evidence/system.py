@@ -2,24 +2,20 @@
 
 from __future__ import annotations
 
-import http.client
 import re
-import ssl
 import time
 from pathlib import Path
 
 from ...host import files, machine
 from ...host.layout import HERE
-from ...network import tls
 from ...services import brew_services
 from ...services.control import tail
-from ...stack.model import FlowerEndpoint
 from ..sections.host import HomebrewLeftovers, Selinux, System
+from . import flower
 from .question import Question
 
 # Directories in which services write; missing ones are left out.
 WRITTEN = ("var/lib/rabbitmq", "var/lib/redis", "var/log", "var/lib/rabbitry", "opt/rabbitry", "tmp")
-TIMEOUT = 2.0
 AUDIT_LINES = 400
 # A program in brackets is one that systemd was starting.
 DENIED = re.compile(
@@ -39,11 +35,7 @@ def collect(question: Question, root: Path = Path("/")) -> System:
         overcommit=files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
         disks=disks,
         selinux=_selinux(root),
-        flower={
-            app.name: _flower(app.flower, question.context(app.flower))
-            for app in question.stack.apps
-            if app.flower and question.runs(app.flower.service)
-        },
+        flower=flower.first_pages(question),
         homebrew=homebrew(Path(HERE.prefix), root) if HERE.prefix else None,
     )
 
@@ -52,17 +44,6 @@ def _selinux(root: Path) -> Selinux:
     enforcing = files.text_or_empty(root / "sys/fs/selinux/enforce").strip() == "1"
     lines = tail(str(root / "var/log/audit/audit.log"), AUDIT_LINES) if enforcing else []
     return Selinux(enforcing, [line for line in lines if DENIED.search(line)][-10:])
-
-
-def _flower(end: FlowerEndpoint, context: ssl.SSLContext | None) -> int:
-    connection = tls.http(end.host, end.port, TIMEOUT, context)
-    try:
-        connection.request("GET", f"{end.path}/")
-        return connection.getresponse().status
-    except (OSError, http.client.HTTPException):
-        return 0
-    finally:
-        connection.close()
 
 
 def homebrew(prefix: Path, root: Path = Path("/"), owner: int = 0) -> HomebrewLeftovers:

@@ -1,1 +1,1 @@
-"""Explains why a service or program fails: its own error, what differs, and what its account cannot do."""
+"""Collects why a service fails: its own error, what differs, and what its account cannot do."""

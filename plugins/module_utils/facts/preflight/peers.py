@@ -7,6 +7,7 @@ import socket
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 
+from ...host import machine
 from .answer import UnreachablePeer
 from .request import Peer
 
@@ -26,15 +27,10 @@ def unreachable_peers(peers: Iterable[Peer]) -> list[UnreachablePeer]:
 
 
 def _peer(peer: Peer) -> UnreachablePeer:
-    result: UnreachablePeer = {"name": peer["name"], "address": peer["address"], "error": "", "closed": {}}
-    try:
-        socket.getaddrinfo(peer["address"], None, type=socket.SOCK_STREAM)
-    except OSError as error:
-        return {**result, "error": error.strerror or str(error)}
-    for port in peer["ports"]:
-        if why := _why_unreachable(peer["address"], int(port)):
-            result["closed"][str(port)] = why
-    return result
+    error = machine.resolve(peer["address"])[1]
+    closed = {str(port): _why_unreachable(peer["address"], int(port)) for port in peer["ports"] if not error}
+    closed = {port: why for port, why in closed.items() if why}
+    return {"name": peer["name"], "address": peer["address"], "error": error, "closed": closed}
 
 
 def _why_unreachable(address: str, port: int) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -65,6 +65,14 @@ class VhostObjects:
     queues: ApiList
     policies: ApiList
     bindings: ApiList
+
+    @classmethod
+    def ask(cls, get: Callable[[str], Any], vhost: str) -> VhostObjects:
+        """Read the objects of the quoted `vhost`; `get` requests a path below /api."""
+        # Statistics are seconds old; without them the list names the policy that applies now.
+        return cls(
+            get(f"queues/{vhost}?disable_stats=true"), get(f"policies/{vhost}"), get(f"bindings/{vhost}")
+        )
 
 
 @dataclass

@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.ques
     DockerFacts,
     Question,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure.facts import no_access
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.failure_report import no_access
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message

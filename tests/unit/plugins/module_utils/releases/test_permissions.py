@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host.files import R
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.manifest import Manifest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import VersionedDirectory
+from ansible_collections.rabbitry.stack.plugins.module_utils.repair.ownership import OwnershipRepair
 
 from tests.unit.shared.releases.build_host import as_root, prepared_host
 
@@ -52,7 +53,7 @@ def differences(host):
 
 
 def fix(host):
-    assert Ownership(load_all(host.root / "ledger")).restore() == []
+    assert OwnershipRepair(load_all(host.root / "ledger")).restore() == []
 
 
 @pytest.mark.programs("chown")

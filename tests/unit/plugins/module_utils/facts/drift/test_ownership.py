@@ -15,6 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.changes import Changes
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger, load_all
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis import persistence
+from ansible_collections.rabbitry.stack.plugins.module_utils.repair.ownership import OwnershipRepair
 
 from tests.unit.shared.hosts.placement import GROUP, MINE, USER, Place, directory, file, link_of_a_service
 
@@ -42,7 +43,7 @@ def tree(path: Path, **options: Any) -> dict[str, Any]:
 def restore(place: Place, check: bool = False) -> tuple[list[str], list[str]]:
     """Names of what was put right, and the messages of the faults."""
     changes = Changes(check=check)
-    faults = Ownership(load_all(place.root), changes=changes).restore()
+    faults = OwnershipRepair(load_all(place.root), changes=changes).restore()
     return changes.names, [fault["message"] for fault in faults]
 
 
@@ -138,7 +139,7 @@ def test_a_run_without_changes_notices_both_and_a_redis_that_takes_no_writes(
 
 
 def test_everything_that_the_ledgers_name_is_put_right(place: Place, data: Path, monkeypatch) -> None:
-    monkeypatch.setattr(f"{Ownership.__module__}.HERE", Layout(**MINE))  # who owns a link
+    monkeypatch.setattr(f"{OwnershipRepair.__module__}.HERE", Layout(**MINE))  # who owns a link
     etc = data.parent / "etc"
     place(
         directories=[directory(etc)],

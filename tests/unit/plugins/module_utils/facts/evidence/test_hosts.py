@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import json
+from contextlib import nullcontext
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.limits import NEVER
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import hosts
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.watch import heartbeats
 
 from rabbitry.stack.model import Stack
 from tests.unit.shared.evidence.quick import NOW, look
@@ -28,7 +32,21 @@ PLAN["hosts"] += [
     for name in ("w1", "w2")
 ]
 JUDGE = judge_of(Stack.from_data(PLAN))
-NEW, OLD = {"age": 10}, {"age": 41}
+NEW, OLD = ({"releases": {"app": "a1"}, "time": 1000 - age} for age in (10, 41))
+
+
+def heard(notes, monkeypatch):
+    """What the watcher of `w1` reads of these notes in Redis, whose clock shows 1000."""
+    answers = {"TIME": {"1000": "0"}, "HGETALL": {name: json.dumps(note) for name, note in notes.items()}}
+    session = SimpleNamespace(call=lambda *_: None, pairs=lambda command, *_: answers[command])
+    monkeypatch.setattr(heartbeats.redis, "master", lambda _: nullcontext(session))
+    return heartbeats.exchange(Question(JUDGE.stack, SECRETS, "w1"), {})
+
+
+def test_only_a_new_and_whole_note_of_a_host_of_the_stack_counts(monkeypatch):
+    assert heard({"localhost": NEW, "w1": [], "w2": OLD, "removed": NEW}, monkeypatch) == {
+        "localhost": {"app": "a1"}
+    }
 
 
 @pytest.mark.parametrize(
@@ -50,6 +68,7 @@ def test_a_host_is_gone_without_a_note_and_without_an_answer(notes, answering, g
         ]
 
     monkeypatch.setattr(hosts.peers, "unreachable_peers", connect)
+    notes = notes and heard(notes, monkeypatch)
     assert list(hosts.gone_hosts(Question(JUDGE.stack, SECRETS, "w1"), notes)) == gone
 
 

@@ -17,6 +17,7 @@ from unittest import mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import (
+    flower,
     rabbitmq,
     rabbitmq_figures,
     redis,
@@ -169,8 +170,9 @@ def test_the_details_have_the_quick_figures_and_no_password(web, monkeypatch):
 
 
 def ask_flower(port: int, path: str = ""):
-    question = Question(stack(flower=port), SECRETS, "localhost")
-    return status.flower_health(replace(question.app.flower, path=path), question)
+    app = stack(flower=port).app
+    own = replace(stack(), apps=(replace(app, flower=replace(app.flower, path=path)),))
+    return flower.collect(Question(own, SECRETS, "localhost"))["stack-flower"]
 
 
 def ask_redis(port: int, username: str = ""):

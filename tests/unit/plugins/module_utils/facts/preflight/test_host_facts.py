@@ -76,7 +76,7 @@ def test_disk_space_is_asked_of_the_nearest_directory_that_exists(tmp_path: Path
     assert 0 < found["free"] <= found["total"]
 
 
-@pytest.mark.parametrize(("system", "error"), [("Linux", "[Errno -2] unknown"), ("Darwin", "")])
+@pytest.mark.parametrize(("system", "error"), [("Linux", "unknown"), ("Darwin", "")])
 def test_a_host_name_that_nobody_knows_is_reported_except_on_a_mac(system, error, monkeypatch) -> None:
     monkeypatch.setattr(machine.platform, "system", lambda: system)
     monkeypatch.setattr(socket, "gethostname", lambda: "no-such-host.invalid")

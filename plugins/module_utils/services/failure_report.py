@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TypedDict
 
-from ...host.obstacles import Obstacle
-from ...messages.phrases import shortened
-from ...records.ledger_entry import PERMISSIONS, Difference
+from ..host.obstacles import Obstacle
+from ..messages.phrases import shortened
+from ..records.ledger_entry import PERMISSIONS, Difference
 
 UP, FIX_PERMISSIONS = "./inv up", "./inv fix permissions"
 # The reasons of a finding whose hint follows from the facts.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable
 
-from ...records.ledger_entry import Difference
+from ..records.ledger_entry import Difference
 
 APPLICATION = ("celery_app", "celery_worker")
 # {beginning of a service's name, or of a problem's slug: the roles whose files and settings concern it}
