@@ -248,3 +248,14 @@ def test_an_age_has_two_units(seconds: float, text: str) -> None:
 @pytest.mark.parametrize(("amount", "text"), [(512, "512 B"), (1536, "1.5 KiB"), (3 * 2**30, "3.0 GiB")])
 def test_a_size_is_readable(amount: float, text: str) -> None:
     assert size(amount) == text
+
+
+def test_the_document_has_no_figures_of_a_silent_server_and_no_fault_of_one_that_answers() -> None:
+    silent = {"broker": {"fault": "refused"}, "backend": {"fault": "no", "code": "WRONGPASS"}}
+    told = overview_of(STACK, {"localhost": _pulse() | silent}).document()
+    assert {name: told[name] for name in silent} == silent
+    told = overview_of(STACK, {"localhost": _pulse()}).document()
+    assert (told["broker"]["alarms"], told["backend"]["keys"]) == ([], 0)
+    assert not {"fault", "status", "code"} & {*told["broker"], *told["backend"]}
+    assert told["services"][0]["restarts"] == 0 and "from" in told["services"][0]
+    assert "running" not in overview_of(STACK, {}).document()["services"][0]
