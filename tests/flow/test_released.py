@@ -120,4 +120,4 @@ class TestFormat3(Steps):
 
 class TestLastRelease(Steps):
     commit = RELEASES[-1]
-    restarted: ClassVar[dict[str, str]] = {}
+    restarted = TestFormat3.restarted
