@@ -133,6 +133,9 @@ def trees_of(options: TreeOptions, ledger: Ledger) -> list[Tree]:
     Those of an application's `releases` and `venvs` bring the rest of its directory with them.
     """
     tree = Tree.from_options(options)
+    if str(tree.path) == HERE.configuration:
+        # Ledgers up to 1.7.0 claim all that is in this folder, also the administrator's own files.
+        return [replace(tree, depth=0)]
     if tree.path.name not in ("releases", "venvs") or not ledger.owner.startswith("celery_app"):
         return [tree]
     home, public = tree.path.parent, replace(tree.standard, also=(), directory_least=0o755, file_least=0o644)

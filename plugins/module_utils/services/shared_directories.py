@@ -6,11 +6,12 @@ from collections.abc import Collection, Iterable
 from pathlib import Path
 
 from ..host.layout import HERE, Owner
+from ..network import tls
 from ..records import seal
 from ..records.ledger_entry import StandardOptions, TreeOptions
+from . import supervisord
 from .description import LAUNCH, LOGS, RUN, Service
 from .started_with import STARTED
-from .supervisord import RUNTIME_FILES
 
 PROGRAMS: StandardOptions = {
     "directory_mode": "0755",
@@ -27,6 +28,7 @@ def shared_directories(
     log directory is included only if it is among the supervisor's `directories`.
     """
     owned: TreeOptions = {"user": owner["user"], "group": owner["group"], "guarded": False}
+    configuration: TreeOptions = {**owned, "group": "", "directory_mode": "0755", "file_mode": "0644"}
     public: StandardOptions = {
         **PROGRAMS,
         "file_mode": "0644",
@@ -51,10 +53,13 @@ def shared_directories(
         {"path": str(ledgers), "directory_mode": "0700", "file_mode": "0600", **owned},
         {"path": str(ledgers.parent / "packages"), "directory_mode": "0700", "file_mode": "0644", **owned},
         {"path": str(Path(LAUNCH).parent), **PROGRAMS, **owned},
+        # Rabbitry's files in these have entries of their own, and all others are the administrator's.
+        {"path": HERE.configuration, **configuration, "depth": 0},
+        {"path": str(tls.FOLDER), **configuration, "depth": 0},
         # supervisord, which runs as root, starts what the files here say; each file's group can read secrets
         # in it.
-        {"path": HERE.configuration, "directory_mode": "0755", "file_mode": "0644", **owned, "group": ""},
-        with_public(RUN, *(Path(file).name for file in RUNTIME_FILES)),
+        {"path": f"{HERE.configuration}/{Path(supervisord.PROGRAMS).name}", **configuration},
+        with_public(RUN, *(Path(file).name for file in supervisord.RUNTIME_FILES)),
         {"path": str(STARTED), "directory_mode": "0755", "file_mode": "0600", **owned},
     ]
     if LOGS in directories:

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import plistlib
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import HERE
-from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Tree
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_rules import Owners, Tree
+from ansible_collections.rabbitry.stack.plugins.module_utils.placement.permission_walk import Walk
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.permissions import trees_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import (
     launchd,
     supervisord,
@@ -22,6 +26,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.services.descriptio
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.shared_directories import (
     shared_directories,
 )
+
+from tests.unit.shared.hosts.placement import MINE
 
 LEDGERS = Path("/var/lib/rabbitry/ledger")
 
@@ -44,6 +50,23 @@ def test_every_tree_is_one_and_programs_can_be_run_by_all() -> None:
     own = trees[f"{RUN}/probe"]
     assert (own.standard.user, own.guarded) == ("app", True)
     assert own.standard.mode(0o777, directory=True) == 0o755
+
+
+@pytest.mark.parametrize("is_old_ledger", [False, True])
+def test_others_files_in_the_configuration_keep_their_modes(tmp_path: Path, is_old_ledger: bool) -> None:
+    items = [one for one in shared_directories([], LEDGERS, [], MINE) if HERE.configuration in one["path"]]
+    ledger = Ledger("services", tmp_path / "ledger")
+    items[0].pop("depth" if is_old_ledger else "", None)
+    top, own = tmp_path / "etc", (".git/hooks/pre-commit", "renew.sh", "certificates/renew.sh")
+    for path in (top / name for name in (*own, "supervisor.d/worker.conf")):
+        path.parent.mkdir(0o755, parents=True, exist_ok=True)
+        path.touch()
+        path.chmod(0o700 if path.suffix != ".conf" else 0o666)
+    top.chmod(0o777)
+    trees = [tree for item in items for tree in trees_of(item, ledger)]
+    moved = [replace(tree, path=top / tree.path.relative_to(HERE.configuration)) for tree in trees]
+    found = [one.path for tree in moved for one in Walk(tree, Owners())]
+    assert found == [str(top), str(top / "supervisor.d/worker.conf")]
 
 
 def test_the_directory_of_logs_is_stated_where_there_is_one() -> None:
