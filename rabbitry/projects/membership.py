@@ -11,8 +11,10 @@ from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SAMPLE_MODULE
 
 from rabbitry import report
+from rabbitry.ansible import inventory
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.installation import Link, read_link
 from rabbitry.projects import databases
@@ -147,6 +149,11 @@ def summary(environment: Environment, project: Project) -> list[tuple[str, str]]
 def joining(environment: Environment) -> Iterator[None]:
     """Wrap a run of the playbook `site`, and record what it leaves of the project, also if it fails."""
     project, described = environment.project, files.read(environment.stack)
+    if project and _has_only_sample(environment):
+        report.note(
+            f"`{project.name}` replaces the sample application, whose services, releases and data folder will "
+            "be removed."
+        )
     try:
         yield
     except BaseException:
@@ -159,6 +166,17 @@ def joining(environment: Environment) -> Iterator[None]:
         raise
     environment.mark_described()
     settle(environment)
+
+
+def _has_only_sample(environment: Environment) -> bool:
+    """Whether the stack runs the sample application, which it has only until there is another one."""
+    if [(app.name, app.module, app.servers_only) for app in _apps(environment)] != [
+        ("app", SAMPLE_MODULE, False)
+    ]:
+        return False
+    # A copy of the sample that the inventory names is the user's own application, and stays.
+    hosts = inventory.listed(environment)["_meta"]["hostvars"].values()
+    return not any(variables.get("stack_app_source") for variables in hosts)
 
 
 def settle(environment: Environment) -> None:

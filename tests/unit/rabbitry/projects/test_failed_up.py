@@ -14,6 +14,7 @@ from tests.unit.shared.hosts.placement import directory, file
 from tests.unit.shared.hosts.removal_site import site
 from tests.unit.shared.projects.shared_stack import Shared, shared
 from tests.unit.shared.projects.user_machine import here
+from tests.unit.shared.stack import stack_document
 
 __all__ = ["here", "shared", "site"]
 
@@ -33,6 +34,22 @@ def test_a_failed_up_records_as_much_as_it_has_done(shared: Shared, reached: str
     assert left_alone(SHOP, [], shop.state, "blog") == ([] if reached == "preflight" else SHOP)
     shared.up(shop)
     assert left_alone(SHOP, [], shop.state, "blog") == []
+
+
+@pytest.mark.parametrize(
+    ("module", "source", "is_said"), [("sample", "", True), ("sample", "/srv/own", False), ("own", "", False)]
+)
+def test_the_sample_is_named_before_a_project_replaces_it(
+    shared, monkeypatch, capsys, module, source, is_said
+):
+    shop = shared.init("shop")
+    shared.document = {"apps": [{**stack_document.application(), "module": module}]}
+    shared.describe(shop)
+    listed = {"_meta": {"hostvars": {"localhost": {"stack_app_source": source}}}}
+    monkeypatch.setattr(membership.inventory, "listed", lambda _: listed)
+    with pytest.raises(StackError), membership.joining(shop):
+        assert ("`shop` replaces the sample" in capsys.readouterr().err) == is_said
+        raise StackError("it fails")
 
 
 def test_only_a_run_for_a_project_removes_it(shared: Shared) -> None:
