@@ -1,7 +1,7 @@
 """Says what other accounts may read of a release: only what a web server serves from it.
 
-A release's note has these paths as `public`. One without that key is from a time when all of it was open, so
-a proxy may serve any of its files, and of the releases after it. Files with secrets are closed in every case.
+A release's note has these paths as `public`. One without that key is open as a whole, until the next
+installation closes it. Files with secrets are closed in every case.
 """
 
 from __future__ import annotations
@@ -28,16 +28,16 @@ def public_paths(releases: VersionedDirectory, digest: str, named: Sequence[str]
     """The paths of a new release that other accounts, such as a web server's, may read. `named` are those
     from the inventory, `static` is Django's STATIC_ROOT or "".
     """
-    earlier = [public_of(releases, other) for other in _complete(releases) if other != digest]
-    if not named and earlier and all(WHOLE in paths for paths in earlier):
-        return [WHOLE]
     release = releases.path(digest).resolve()
     inside = [str(Path(static).relative_to(release))] if static and release in Path(static).parents else []
     return [str(PurePosixPath(part)) for part in (*named, *inside)]
 
 
-def _complete(releases: VersionedDirectory) -> list[str]:
-    return sorted(note.parent.name for note in releases.root.glob(f"*/{NOTE}"))
+def too_open(releases: VersionedDirectory, named: Sequence[str]) -> list[str]:
+    """The complete releases that every account can read as a whole, although `named` does not ask for it."""
+    complete = sorted(note.parent.name for note in releases.root.glob(f"*/{NOTE}"))
+    is_asked = WHOLE in (str(PurePosixPath(part)) for part in named)
+    return [] if is_asked else [digest for digest in complete if WHOLE in public_of(releases, digest)]
 
 
 def public_of(releases: VersionedDirectory, digest: str) -> list[str]:

@@ -122,9 +122,7 @@ def trial_run(
         repair.outdate_services(releases, digest, ledger)
     facts: Note = {"used": False, "named_by_manifest": True} if note is None else note
     static = (imported.writes.get("static") or {}).get("root", "")
-    public = facts.get("public", [privacy.WHOLE])
-    if note is None or privacy.WHOLE not in public:
-        public = privacy.public_paths(releases, digest, params["public"], static)
+    public = privacy.public_paths(releases, digest, params["public"], static)
     build.notes += _broker_notes(imported, note or releases.note(old or digest) or {})
     releases.complete(
         digest,
@@ -145,6 +143,9 @@ def trial_run(
         named_by_manifest=facts.get("named_by_manifest", False),
     )
     permissions.correct(releases, digest, ids, ledger)
+    for earlier in privacy.too_open(releases, params["public"]):
+        releases.complete(earlier, public=public)
+        permissions.correct(releases, earlier, ids, ledger)
     if note is None:
         repair.outdate_services(releases, digest, ledger)
     if ids and note is None and _is_first_own(params["module"], releases.note(old) if old else None):
@@ -256,6 +257,9 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
     # So may the reason why an address could not be used.
     addresses = ((note or {}).get("report") or {}).get("project", {}).get("addresses", ())
     tried = tried and not any(address["error"] for address in addresses)
+    # The import tells which static files stay public.
+    closes = bool(digest and privacy.too_open(releases, params["public"]))
+    tried = tried and not closes
     executed = (note or {}).get("ran", [])
     commands = [words_of(command) for command in params["commands"]]
     hashes = command_hashes(trial[0], commands)
@@ -266,7 +270,8 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
         # Importing it again with other variables is not a change.
         "changed": old_links != target_links
         or not (params["existing"] or any(earlier[:3] == trial[:3] for earlier in trials))
-        or bool(pending),
+        or bool(pending)
+        or closes,
         "path": str(home / new_links[0]),
         "digest": digest,
         "venv": Path(new_links[1]).name,

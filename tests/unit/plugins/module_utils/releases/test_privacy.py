@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import import_check
@@ -40,13 +41,12 @@ def readable(shop: Host, folder: str = "current") -> set[str]:
     return {name for name in found.stdout.decode().split() if name != NOTE}
 
 
-def as_before(shop: Host) -> str:
-    """Make the release in use one of an earlier Rabbitry; returns its name."""
-    note = json.loads((shop.current / NOTE).read_text())
-    note.pop("public", None)
-    (shop.current / NOTE).write_text(json.dumps(note))
-    subprocess.run(["chmod", "-R", "o+rX", f"{shop.current}/"], check=True)
-    return shop.current.resolve().name
+def as_before(release: Path) -> None:
+    """Make a release one of Rabbitry 1.0."""
+    note = json.loads((release / NOTE).read_text())
+    del note["public"]
+    (release / NOTE).write_text(json.dumps(note))
+    subprocess.run(["chmod", "-R", "o+rX", f"{release}/"], check=True)
 
 
 def test_only_the_application_reads_its_new_release(shop: Host) -> None:
@@ -74,19 +74,26 @@ def test_static_files_and_what_the_inventory_names_stay_open_without_their_secre
     assert readable(shop) == {"web/static/a.css", "web/static/public.pem", "favicon.ico"}
 
 
-def test_an_earlier_application_stays_open_without_its_secrets(shop: Host) -> None:
-    shop.up()
-    first = as_before(shop)
-    assert shop.place(is_check=True).changes.names and ".env" in readable(shop)
-    (note,) = shop.place().notes
-    assert f"`{shop.home}/releases/{first}/.env`" in note["message"]
-    assert not shop.up()["changed"] and shop.drifts() == [] and not shop.place().changes.names
-    shop.ships({"shop.py": "# the next one"})
-    shop.up()
+def test_releases_that_were_open_as_a_whole_are_closed_but_for_their_static_files(shop: Host) -> None:
+    shop.ships({"shop.py": HERE + STATIC})
+    shop.up(collectstatic=False)
+    first = shop.current.resolve().name
+    shop.ships({"shop.py": f"{HERE}{STATIC}# the next one"})
+    shop.up(collectstatic=False)
+    for release in (shop.home / "releases" / first, shop.current):
+        as_before(release)
+    assert "shop.py" in readable(shop, f"releases/{first}") and ".env" in readable(shop)
+    assert shop.up(collectstatic=False)["changed"]
     for folder in ("current", f"releases/{first}"):
-        names = readable(shop, folder)
-        assert {name for name in names if "__pycache__" not in name} == set(PLAIN)
-        assert not [name for name in names if "local_settings" in name]
+        assert readable(shop, folder) == {"web/static/a.css", "web/static/public.pem"}
+    assert not shop.up(collectstatic=False)["changed"] and shop.drifts() == []
+
+
+def test_a_release_is_open_as_a_whole_only_while_the_inventory_asks_for_it(shop: Host) -> None:
+    shop.up(public=["./"])
+    assert set(PLAIN) <= readable(shop) and not shop.up(public=["./"])["changed"]
+    shop.up()
+    assert readable(shop, "releases") <= {f"{one.name}/{NOTE}" for one in (shop.home / "releases").iterdir()}
 
 
 def test_a_secret_that_is_put_back_is_closed_again(shop: Host) -> None:
