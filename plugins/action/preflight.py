@@ -34,6 +34,7 @@ from ..plugin_utils.preflight import (
     broker_change,
     deploy,
     encryption,
+    open_ports,
     python,
     questions,
     replacement,
@@ -134,6 +135,9 @@ class ActionModule(ModuleRunner):
         host, project = read_roles(inventory, fetched, facts, engine)
         host = replace(host, managed=asked.get("managed"))
         warnings = judge_host(inventory, host, project)
+        # A deployment changes no server, and a rollback must not have to wait for this choice.
+        if inventory.values.get("stack_tls") == "" and not (engine or arguments["deploys"]):
+            faults += encryption.judge_unset(facts, stack, target.groups, target.host)
         is_local = given.get("ansible_connection") == "local"
         with read.paused():
             releases = (
@@ -228,6 +232,8 @@ class ActionModule(ModuleRunner):
         faults += planned.faults + questions.check(stack, target)
         faults += encryption.judge_files(stack, target.groups, target.host)
         faults += numbers.judge_open(planned.numbered, stack, len(given["groups"].get("backends", ())))
+        if planned.plan:
+            faults += open_ports.check_bare_passwords(planned.plan["bare_passwords"], planned.plan["kept"])
         faults = faults or planned.failures
         if arguments["env"]:
             stack["stack_env"] = arguments["env"]

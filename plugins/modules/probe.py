@@ -88,7 +88,7 @@ options:
       name: {description: The application., type: str, default: ""}
       url: {description: A mirror or a list of downloads., type: str, default: "", no_log: true}
   address:
-    description: The address or name by which other hosts find this one; C(ports) tells whether it is its own.
+    description: The address or name by which other hosts find this one; C(network) says if it is its own.
     type: str
     default: ""
   broker_data:
@@ -187,7 +187,7 @@ facts:
     A dictionary with the keys os, layout, uid, user, python, container, supervisor, cpus, memory, disks,
     host_name, addresses, resolve_error, package_manager, packages, applications, listeners, clients, ours,
     recorded, drift, suspicions, by_hand, standing, in_use, undeclared, additions, seal, env, run,
-    passwords, strangers, unrecorded, data, databases, managed, ports, limits_memory, needs_quorum, seconds.
+    passwords, strangers, unrecorded, data, databases, managed, network, limits_memory, needs_quorum, seconds.
   returned: always
   type: dict
 """

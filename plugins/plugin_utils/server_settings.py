@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ipaddress
 import re
 from collections.abc import Mapping
 from typing import TypedDict
@@ -41,6 +42,14 @@ def connect_address(bind: str) -> str:
     """
     first = next(iter(bind.split()), "")
     return LOOPBACK_OF.get(first, first)
+
+
+def is_loopback(address: str) -> bool:
+    """Whether a server that listens on this address can be reached from its own host only."""
+    try:
+        return ipaddress.ip_address(address).is_loopback
+    except ValueError:
+        return address == "localhost"
 
 
 def with_port(host: str, port: int | str) -> str:

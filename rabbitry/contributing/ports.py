@@ -17,7 +17,7 @@ def _row(port: Port) -> tuple[str, ...]:
     tls = "`stack_tls`" if port.tls_number else "none"
     if port.encrypted_by:
         variable, value = port.encrypted_by
-        tls = f"`{variable}: {str(value).lower()}`"
+        tls = "`stack_cluster_tls`" if value is True else f"`{variable}: {value}`"
     return (
         f"{port.number}, TLS {port.tls_number}" if port.tls_number else str(port.number),
         ", ".join(f"`{name}`" for name in (port.variable, port.tls_variable) if name),

@@ -88,11 +88,7 @@ def inventory(folder: Path, env: str, servers: Sequence[Server], own: Sequence[s
         *_lines(shared),
     ]
     if len(servers) > 1:
-        everywhere = '"::"' if any(":" in server.name for server in servers) else "0.0.0.0"
-        variables += [
-            "stack_tls: only",
-            f"stack_bind: {everywhere}  # every address; see docs/reference/ports.md",
-        ]
+        variables.append("stack_tls: only")
     text = INVENTORY.format(
         env=env,
         first=scalar(servers[0].name),
@@ -120,14 +116,10 @@ def _project(folder: Path) -> str:
 
 
 def summary(servers: Sequence[Server]) -> Iterator[tuple[str, str]]:
-    """The rows (label, text) that say what each server will run, and what the user has to guard."""
+    """The rows (label, text) that say what each server will run, and which ports the others need."""
     first, *others = servers
     further = f"; {', '.join(server.name for server in others)}: workers" if others else ""
     yield "hosts", f"{first.name}: the broker, Redis, workers, beat and Flower{further}"
     if others:
         tls = ", ".join(str(port.tls_number) for port in (ports.AMQP, ports.MANAGEMENT, ports.REDIS))
-        yield "firewall", f"let only these hosts reach ports {tls} and {ports.FLOWER.number} of {first.name}"
-        yield (
-            "",
-            "Services listen on every address, with TLS; a web server too, without: docs/reference/ports.md",
-        )
+        yield "firewall", f"the other hosts must reach ports {tls} of {first.name}, which use TLS"

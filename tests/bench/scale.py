@@ -32,7 +32,7 @@ def main(arguments: Sequence[str]) -> int:
     try:
         with ssh.site(options.suite, [CENTRE, *names], label="scale") as site:
             site.run(["cp", "-r", "roles/celery_app/files/sample", SOURCE])
-            decisions = {"stack_bind": "0.0.0.0", "stack_app_source": SOURCE}
+            decisions = {"stack_bind": "0.0.0.0", "stack_tls": "off", "stack_app_source": SOURCE}
             site.write(f"inventory/group_vars/{ENV}.yml", json.dumps(decisions))
             first, few = up(site, names[:1]), measure(site, 2)
             added, many = up(site, names), measure(site, len(names) + 1)

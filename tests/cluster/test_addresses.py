@@ -30,7 +30,6 @@ def site():
         tree = json.loads(ssh.everything(NAMES, "ops", ENV))
         tree["all"]["hosts"] = {name: {"stack_address": address(host)} for name, host in site.targets.items()}
         site.write(f"inventory/{ENV}.yml", json.dumps(tree))
-        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\n")
         site.inv("up", "--env", ENV, seconds=UP)
         yield site
 

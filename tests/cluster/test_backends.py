@@ -22,7 +22,7 @@ ENV, KEY, VALUE = "grown", "kept by a user", "since there was one"
 def site() -> Iterator[ssh.Site]:
     """Everything is on the first host; the others are of no other use but for Redis."""
     with ssh.site("trixie", NAMES, label="backends") as site:
-        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\n")
+        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\nstack_tls: off\n")
         yield site
 
 

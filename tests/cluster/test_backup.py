@@ -50,7 +50,7 @@ class TestThreeHosts:
         cls.told = {}
         with ssh.site("bookworm", cls.names, label="drill") as site:
             site.write(f"inventory/{ENV}.yml", cls.inventory())
-            site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + "stack_bind: 0.0.0.0\n")
+            site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + "stack_bind: 0.0.0.0\nstack_tls: off\n")
             site.run(["mkdir", "-p", APPLICATION])
             site.controller.write(f"{APPLICATION}/shop.py", CODE.replace("COUNTED", "1.0"))
             site.controller.write(KEY, "a key of the user's\n")
@@ -167,7 +167,12 @@ class TestDailyBackupsAlone:
             groups = {group: {"hosts": {name: None}} for group, name in places.items()}
             tree = {"all": {"vars": {"ansible_user": "ops"}, "children": {ENV: {"children": groups}}}}
             backup = {"key": KEY, "command": f'mkdir -p {cls.AWAY} && cp -r "$1" {cls.AWAY}/'}
-            decisions = {"stack_bind": "0.0.0.0", "stack_disk_free_limit": "210MB", "stack_backup": backup}
+            decisions = {
+                "stack_bind": "0.0.0.0",
+                "stack_tls": "off",
+                "stack_disk_free_limit": "210MB",
+                "stack_backup": backup,
+            }
             site.write(f"inventory/{ENV}.yml", json.dumps(tree))
             site.write(f"inventory/group_vars/{ENV}.yml", json.dumps(decisions))
             site.run(f"echo sesame > {KEY}")

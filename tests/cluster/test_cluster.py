@@ -18,7 +18,7 @@ from tests.support.wait import wait_until
 def site() -> Iterator[ssh.Site]:
     with ssh.site("trixie", NAMES, label="cluster") as site:
         site.write("inventory/trio.yml", inventory(NAMES[:3], ["q2", "q3"]))
-        site.write(f"inventory/{VARIABLES}", "stack_bind: 0.0.0.0\n")
+        site.write(f"inventory/{VARIABLES}", "stack_bind: 0.0.0.0\nstack_tls: off\n")
         yield site
 
 

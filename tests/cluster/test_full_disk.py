@@ -74,6 +74,7 @@ def site() -> Iterator[ssh.Site]:
             "stack_app_release_commands": [["python", "-c", ASK]],
             "stack_broker": "redis",
             "stack_bind": "0.0.0.0",
+            "stack_tls": "off",
             "stack_beat_enabled": False,
             "stack_flower_enabled": False,
             "stack_workers": [{"name": "default", "concurrency": 1}],

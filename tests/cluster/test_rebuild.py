@@ -49,7 +49,7 @@ class Olds:
 def olds() -> Iterator[Olds]:
     with ssh.site("bookworm", NAMES, label="olds") as site:
         site.write(f"inventory/{ENV}.yml", ssh.everything(NAMES, "ops", ENV))
-        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\n")
+        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\nstack_tls: off\n")
         yield Olds(site)
 
 

@@ -48,7 +48,7 @@ def site() -> Iterator[ssh.Site]:
         groups = {group: {"hosts": dict.fromkeys(NAMES)} for group in GROUPS}
         tree = {"vars": {"ansible_user": "ops"}, "children": {ENV: {"children": groups}}}
         site.write(f"inventory/{ENV}.yml", json.dumps({"all": tree}))
-        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\n")
+        site.write(f"inventory/group_vars/{ENV}.yml", "stack_bind: 0.0.0.0\nstack_tls: off\n")
         yield site
 
 

@@ -21,6 +21,7 @@ DECISIONS = {
     "stack_workers": [{"name": "default", "queues": [QUEUE], "concurrency": 2}],
     "stack_longest_task": 60,
     "stack_bind": "0.0.0.0",
+    "stack_tls": "off",
     "ansible_user": "ops",
 }
 

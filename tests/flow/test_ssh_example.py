@@ -11,7 +11,7 @@ import pytest
 from tests.support import ssh
 from tests.support.snapshot import Snapshot, ports_of
 
-PORTS = {5671, 15671, 6380, 5555}
+PORTS = {5671, 15671, 6380}
 UP, QUICK = 600, 180
 QUEUE, WORK1, WORK2 = "queue1.example.org", "work1.example.org", "work2.example.org"
 
@@ -42,15 +42,15 @@ class TestTheExampleOfThreeHosts:
         self, site: ssh.Site, before: dict[str, Snapshot]
     ) -> None:
         variables = "inventory/group_vars/mine.yml"
-        site.run(f"sed -i s/0.0.0.0/127.0.0.1/ {variables}")
+        site.run(f"echo stack_bind: 127.0.0.1 >>{variables}")
         said = site.inv("up", "--env", "mine", check=False, seconds=QUICK)
-        site.run(f"sed -i s/127.0.0.1/0.0.0.0/ {variables}")
+        site.run(f"sed -i /^stack_bind/d {variables}")
         assert said.rc == 1 and f"{WORK1}, {WORK2} cannot reach RabbitMQ and Redis there" in said.err, said
         assert ssh.differences(before, ssh.pictures(site)) == []
 
     def test_up_ends_with_a_working_stack(self, site: ssh.Site) -> None:
         said = site.inv("up", "--env", "mine", seconds=UP)
-        assert f"amqps://{QUEUE}:5671/app" in said.out and "ssh -N" not in said.out
+        assert f"amqps://{QUEUE}:5671/app" in said.out and "ssh -N -L 5555:127.0.0.1:5555 " in said.out
 
     def test_each_host_opens_its_own_ports_only(self, site: ssh.Site) -> None:
         opened = {

@@ -193,7 +193,7 @@ def test_a_clones_own_files_move_into_a_folder(site: Path, used: Path, tmp_path:
     (clone / ".state/local/secrets/app").chmod(0o600)
     decisions = clone / "inventory/group_vars/all/stack.yml"
     workers = "stack_workers:\n  - name: mails\n    queues: [mails]\n"
-    changed = decisions.read_text().replace("stack_bind: 127.0.0.1", "stack_bind: 10.0.0.5")
+    changed = re.sub("(?m)^stack_bind: .*", "stack_bind: 10.0.0.5", decisions.read_text())
     decisions.write_text(re.sub(r"stack_workers:\n(  .*\n)+", workers, changed))
     done = rabbitry("init", "--from", str(clone), site=site, folder=team)
     assert done.returncode == 0, done.stderr

@@ -41,14 +41,15 @@ stack_broker_database: separate
 stack_managed_ca: ""
 
 ## Addresses and ports
-# The address that services listen on. With loopback, other machines cannot reach them.
-stack_bind: 127.0.0.1
+# The address that all services listen on; by default loopback, and for RabbitMQ and Redis also `stack_address` if the stack has
+# several hosts.
+stack_bind: "{{ '127.0.0.1' | rabbitry.stack.unasked }}"
 # The address at which other hosts reach this host. This may be a private network's address.
 stack_address: "{{ ansible_host | default(inventory_hostname) }}"
-# Whether access to ports without a password is restricted; a new stack uses `guarded`. `guarded`: ports without a login listen on
-# `stack_address`, not on all addresses; Flower's /metrics asks for the password; RabbitMQ offers no anonymous login. `open`: none
-# of these. Empty: a service keeps what it has. One of `guarded`, `open`.
-stack_ports: ""
+# Whether access to ports without a password is restricted. `guarded`: ports without a login listen on `stack_address`, not on all
+# addresses; Flower's /metrics asks for the password; RabbitMQ offers no anonymous login. `open`: none of these. One of `guarded`,
+# `open`.
+stack_ports: guarded
 # The broker's port for AMQP.
 stack_amqp_port: 5672
 # The broker's port for the management API.
@@ -62,8 +63,8 @@ stack_flower_port: 5555
 
 ## Encryption
 # Whether RabbitMQ and Redis use TLS; `both` also keeps their plain ports open. `only`: AMQP, the management API, Redis and Flower
-# use TLS, and every client checks the host name. An existing stack goes from `off` to `both` to `only`. Empty is `off`, with a note
-# where there are several hosts.
+# use TLS, and every client checks the host name. An existing stack goes from `off` to `both` to `only`. Empty: a new stack on
+# several hosts gets `only`, one on a single host `off`, and an existing stack keeps what it has.
 stack_tls: ""
 # The broker's port for AMQP with TLS.
 stack_amqp_tls_port: 5671
@@ -78,8 +79,9 @@ stack_sentinel_tls_port: 26380
 stack_tls_source: {}
 # Additional names that the hosts' certificates are valid for. Example: `[broker.example.org]`.
 stack_tls_names: []
-# Whether the nodes of a RabbitMQ cluster use TLS with each other. The whole cluster has to stop to change it.
-stack_cluster_tls: false
+# Whether the nodes of a RabbitMQ cluster use TLS with each other. The whole cluster has to stop to change it. Empty: a new cluster
+# does unless `stack_tls` is `off`, and an existing one keeps what it has.
+stack_cluster_tls: ""
 
 ## Accounts of the broker
 # Passwords are generated once, unless a variable gives them, as from ansible-vault.
@@ -130,7 +132,7 @@ stack_rabbitmq_source: distribution
 stack_rabbitmq_vendor_url: ""
 # The RabbitMQ version to install from the vendor. Only the newest series gets the vendor's fixes. Brokers of 4.2 and 4.3 move to it
 # with their data, and never back.
-stack_rabbitmq_vendor_version: 4.4.1
+stack_rabbitmq_vendor_version: 4.4.2
 # The Erlang version for the vendor's RabbitMQ.
 stack_rabbitmq_vendor_erlang_version: 27.3.4
 # A file with the packages' signing key; if empty, the vendor's key is used.

@@ -14,7 +14,6 @@ NAME = ".erlang.cookie"
 # The name of a single broker, which no other node has to reach; it stays when the host is renamed.
 SINGLE_NODE = "rabbit@localhost"
 # The file with the options by which a node starts, and what is in it when nodes speak TLS with each other.
-OPTIONS, ENCRYPTION = "etc/rabbitmq/rabbitmq-env.conf", "inet_tls"
 
 
 def home(root: Path = Path("/")) -> Path:
@@ -23,22 +22,17 @@ def home(root: Path = Path("/")) -> Path:
 
 
 def cookie_facts(root: Path = Path("/")) -> dict[str, Any]:
-    """Describe this host's RabbitMQ node in a dict: `digest` is the checksum of its Erlang cookie, `members`
-    are the names of the nodes with data on this host, and `encrypted` is whether nodes talk by TLS.
-
-    They are the digest of the present cookie or "", the names of nodes with data on this host, and whether
-    they speak TLS with others.
+    """Describe this host's RabbitMQ node in a dict: `digest` is the checksum of its Erlang cookie or "", and
+    `members` are the names of the nodes with data on this host.
     """
     prefix = root / HERE.prefix.lstrip("/")
-    seen, options, members = "", "", list[str]()
+    seen, members = "", list[str]()
     with suppress(OSError):
         seen = digest((home(root) / NAME).read_text(encoding="utf-8", errors="replace"))
     with suppress(OSError):
         data = prefix / "var/lib/rabbitmq/mnesia"
         members = sorted(path.name for path in data.glob("*@*") if is_data(path))
-    with suppress(OSError):
-        options = (prefix / OPTIONS).read_text(encoding="utf-8", errors="replace")
-    return {"digest": seen, "members": members, "encrypted": ENCRYPTION in options}
+    return {"digest": seen, "members": members}
 
 
 def is_data(path: Path) -> bool:

@@ -274,6 +274,8 @@ class Stack:
     """Whether RabbitMQ has `guest` on `/`, and Redis needs no password."""
     own_flushing: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether the user's `redis_settings` decide when Redis flushes."""
+    unencrypted_cluster: bool = field(default=False, metadata=ONLY_IF_SET)
+    """Whether the nodes of RabbitMQ lack TLS between them, although the inventory has not chosen that."""
     found: bool = field(default=False, metadata=ONLY_IF_SET)
     """Whether `dev` found the managed servers; without a Redis its port is 0."""
     own_logins: tuple[str, ...] = field(default=(), metadata=ONLY_IF_SET)

@@ -73,7 +73,7 @@ def accounts(servers: Servers, apps: Sequence[App], current: str = "") -> Accoun
         of_services=of_services,
         secrets=of_services | applications.app_secret_keys(apps) | rabbitmq_entries.secrets(broker_users),
         in_use=of_services
-        | ({"stack_tls": str(decisions.stack_tls)} if servers.clients_use_tls else {})
+        | ({"stack_tls": servers.tls} if servers.clients_use_tls else {})
         | ({"stack_default_logins": "true"} if decisions.stack_default_logins else {}),
     )
 

@@ -128,7 +128,9 @@ def _celery_app(
     broker_url = overrides.celery_app_broker_url or _broker_url(servers, app, accounts)
     result_backend = overrides.celery_app_result_backend or _database_url(servers, app, accounts, app["db"])
     environment = environment_texts(app["environment"]) | program_variables(app["programs"])
-    environment = _with_usable_password(environment, app, accounts)
+    # This is for the developer's own processes. Preflight refuses to give it to services.
+    own, shared = accounts.password_of(app, "redis"), quote(accounts.passwords["redis"], safe="")
+    environment |= {name: environment[name].replace(own, shared) for name in bare_passwords(app, accounts)}
     user = ("" if servers.is_contained else app["run_as"]) or "-".join(filter(None, ["celery", app["name"]]))
     return CeleryApp(
         user=inputs.host.layout["user"] or user,
@@ -168,16 +170,15 @@ def _celery_app(
     )
 
 
-def _with_usable_password(environment: dict[str, str], app: App, accounts: Accounts) -> dict[str, str]:
-    """A password without a user logs in to Redis as `default`. So variables that take only that part of the
-    application's URL get the stack's password, unless another one has the user.
+def bare_passwords(app: App, accounts: Accounts) -> list[str]:
+    """The variables that have the application's own password for Redis, while none has its user. A password
+    without a user logs in as `default`, the administrator.
     """
-    user = redis_user_of(app["label"])
+    environment, user = environment_texts(app["environment"]), redis_user_of(app["label"])
     if not accounts.has_redis_user(app) or user in environment.values():
-        return environment
-    own, shared = accounts.password_of(app, "redis"), quote(accounts.passwords["redis"], safe="")
-    bare = {name: text for name, text in environment.items() if own in text and f"{user}:" not in text}
-    return environment | {name: text.replace(own, shared) for name, text in bare.items()}
+        return []
+    own = accounts.password_of(app, "redis")
+    return [name for name, text in environment.items() if own in text and f"{user}:" not in text]
 
 
 def _trusted_file(servers: Servers, app: App) -> str:
@@ -252,10 +253,9 @@ def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
     # The login in the URL of a managed broker's API may open every virtual host.
     is_given = "brokers" in servers.managed and f"flower/{app['label']}" not in accounts.own_logins
     return Flower(
-        bind=servers.bind,
-        # Flower has one port, so it speaks TLS only when all servers do.
-        reach=servers.reach if servers.tls_only else "",
-        certificate=servers.inputs.stored.certificate if servers.tls_only else {},
+        bind=servers.service_bind,
+        reach=servers.reach if servers.flower_uses_tls else "",
+        certificate=servers.inputs.stored.certificate if servers.flower_uses_tls else {},
         task_events="flower" in app["task_records"] if task_events is None else task_events,
         password=accounts.password_of(app, "flower"),
         ca_file=_trusted_file(servers, app),

@@ -32,7 +32,7 @@ def containers(servers: Servers) -> Containers:
         brokers=servers.broker_containers,
         variables={
             "COMPOSE_PROFILES": "cluster" if servers.is_clustered else "",
-            "RABBITRY_BIND": decisions.stack_bind,
+            "RABBITRY_BIND": servers.bind,
             "RABBITRY_AMQP_PORT": decisions.stack_amqp_port,
             "RABBITRY_MANAGEMENT_PORT": decisions.stack_management_port,
             "RABBITRY_REDIS_PORT": decisions.stack_redis_port,

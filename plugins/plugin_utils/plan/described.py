@@ -34,9 +34,13 @@ def stack(servers: Servers, accounts: Accounts) -> DescribedStack:
         "broker_on": servers.broker_on,
         "backend_on": servers.backend_on,
         "flower_on": servers.flower_on,
-        "tls": decisions.stack_tls or "off",
+        "tls": servers.tls,
         "encrypted": {name: endpoint.tls for name, endpoint in endpoints.items()}
-        | {"sentinel": servers.clients_use_tls},
+        | {"sentinel": servers.clients_use_tls, "flower": servers.flower_uses_tls},
+        "unencrypted_cluster": len(servers.rabbitmq_on) > 1
+        and decisions.stack_cluster_tls == ""
+        and servers.clients_use_tls
+        and not servers.nodes_use_tls,
         "trusted": servers.inputs.stored.trusted,
         "plain_ports": [
             decisions.stack_amqp_port,
@@ -68,7 +72,7 @@ def host(servers: Servers, apps: Sequence[App], *, backs_up: bool, monitors: boo
         "address": here.address,
         "node": servers.decisions.stack_address,
         "connection": here.connection,
-        "bind": servers.decisions.stack_bind,
+        "bind": servers.bind,
         "logs": here.layout["logs"],
         "nodes": servers.broker_containers[1:] if servers.is_contained else [],
         "groups": sorted(group for group in servers.host_groups if group in GROUPS),

@@ -19,9 +19,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import trust_as_template
 
-from ...module_utils.facts.preflight.guarded_ports import open_roles
 from ...module_utils.host import files
-from ...module_utils.host.layout import LINUX
 from ...module_utils.messages.errors import HintedError
 from ...module_utils.stack.projects import DIRECTORY, VARIABLE
 from .. import dry_state, passwords
@@ -126,6 +124,8 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
     stack["only_db"], stack["lacks_first"] = numbered.only_db, numbered.lacks_first
     if entries or stack["stack_apps"]:
         stack["stack_apps"] = _with_url_login([*numbered.entries, *entries], stack)
+    if made and stack["stack_tls"] == "":
+        stack["stack_tls"] = made["described_stack"]["tls"]
     if made and made["servers_only"]:
         stack["servers_only"] = made["servers_only"]
     if not made or failures:
@@ -274,7 +274,26 @@ class _Gatherer:
         asked = [*groups.get("brokers", ()), *groups.get("backends", ())]
         asked += [*groups.get("dashboard", [])[:1], *groups.get("workers", [])[:1]]
         addresses = self.resolver.of_hosts("stack_address", list(dict.fromkeys(asked)))
-        return Inventory(groups=groups, addresses=addresses, file=str(self.given.get("inventory_file") or ""))
+        binds = self.resolver.of_hosts("stack_bind", groups.get("dashboard", [])[:1])
+        return Inventory(
+            groups=groups,
+            addresses=addresses,
+            file=str(self.given.get("inventory_file") or ""),
+            flower_bind=str(next(iter(binds.values()), "")),
+            cluster_has_tls=self.cluster_has_tls(groups.get("brokers", [])),
+        )
+
+    def cluster_has_tls(self, brokers: list[str]) -> bool | None:
+        """Whether the nodes that are set up use TLS. A host without a node goes by the other brokers."""
+
+        def has_tls(facts: Vars) -> bool | None:
+            found: bool | None = facts.get("rabbitry", {}).get("network", {}).get("tls", {}).get("cluster")
+            return found
+
+        if (own := has_tls(self.given.get("ansible_facts") or {})) is not None or len(brokers) < 2:
+            return own
+        others = map(has_tls, self.resolver.of_hosts("ansible_facts", brokers).values())
+        return next((found for found in others if found is not None), None)
 
     def host(self) -> Host:
         given, name = self.given, str(self.given["inventory_hostname"])
@@ -298,9 +317,8 @@ class _Gatherer:
             broker_image=brokers.get(project, "") if brokers else "",
             broker_release=probed.get("broker_release"),
             permits_deprecated=probed.get("permits_deprecated", False),
-            open_roles=probed.get("ports", {}).get("open", Host.open_roles),
             primary_groups=probed.get("primary_groups", {}),
-            has_address=probed.get("ports", {}).get("has_address", False),
+            has_address=probed.get("network", {}).get("has_address", False),
         )
 
     def controller(self, decisions: Decisions) -> Controller:
@@ -334,7 +352,6 @@ class _Gatherer:
             only_db=numbered.only_db,
             databases=[record.db for record in numbered.records.values()],
             reserved=numbered.reserved,
-            open_roles=open_roles(Path(decisions.stack_state_dir).glob("compose/files/*"), LINUX),
         )
 
     def generate(self, terms: Sequence[str]) -> list[str]:

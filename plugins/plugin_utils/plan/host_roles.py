@@ -13,9 +13,7 @@ from ...module_utils.stack.projects import project_of
 from ..schema.app_types import App
 from ..schema.watch import BACKUP
 from .accounts import Accounts
-from .servers import Servers
-
-LOOPBACK = "127.0.0.1"
+from .servers import LOOPBACK, Servers
 
 
 @dataclass(frozen=True, kw_only=True, repr=False)

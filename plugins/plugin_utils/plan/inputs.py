@@ -35,6 +35,10 @@ class Inventory:
     groups: Mapping[str, Sequence[str]]
     addresses: Mapping[str, str]
     file: str = ""
+    flower_bind: str = ""
+    """The `stack_bind` of the first host with Flower."""
+    cluster_has_tls: bool | None = None
+    """Whether the nodes of the cluster that is set up use TLS; None if no probed host has such a node."""
 
     def hosts_of(self, group: str) -> list[str]:
         return list(self.groups.get(group, ()))
@@ -63,8 +67,6 @@ class Host:
     broker_release: str | None = None
     """The RabbitMQ that the host has or would get from its system; "" if its package manager does not say."""
     permits_deprecated: bool = False
-    open_roles: Sequence[str] = ("rabbitmq", "flower", "watch")
-    """The roles that were set up here with open ports."""
     has_address: bool = False
     """Whether a service can listen on `stack_address`."""
     primary_groups: Mapping[str, str] = field(default_factory=dict)
@@ -117,8 +119,6 @@ class Stored:
     """The Redis databases for the results of all applications that the inventory has ever had."""
     reserved: Sequence[int] = ()
     """Further ones that may have results: those of all projects, and those that applications have left."""
-    open_roles: Sequence[str] = ()
-    """The roles whose containers were set up with open ports."""
     certificate: Mapping[str, str] = field(default_factory=dict)
     """{certificate, key, ca} of the host, if it needs one."""
     trusted: str = ""

@@ -12,7 +12,13 @@ from ..stack import apps as applications
 from ..stack.description import DescribedHost, DescribedStack
 from . import described, host_roles, projects, server_roles
 from .accounts import Accounts, accounts
-from .application_roles import ApplicationRoles, application_roles, own_redis_urls, surroundings
+from .application_roles import (
+    ApplicationRoles,
+    application_roles,
+    bare_passwords,
+    own_redis_urls,
+    surroundings,
+)
 from .containers import Containers, containers
 from .inputs import Inputs
 from .ports import Ports, ports
@@ -48,6 +54,8 @@ class Plan:
     by_app: dict[str, ApplicationRoles]
     redis_urls: dict[str, str]
     """Both by the application's label; the URLs are for its own keys."""
+    bare_passwords: dict[str, list[str]]
+    """The variables of each application that take its password for Redis without its user."""
     kept: list[str]
     """The labels of the applications whose releases this run leaves as they are."""
     servers_only: list[str]
@@ -105,6 +113,7 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         apps=apps,
         by_app={app["label"]: application_roles(servers, app, logins, urls[app["label"]]) for app in apps},
         redis_urls=urls,
+        bare_passwords={app["label"]: bare_passwords(app, logins) for app in apps},
         kept=list(dict.fromkeys([*kept, *also_kept, *bare])),
         servers_only=bare,
         rabbitmq=server_roles.rabbitmq(servers, apps, logins),

@@ -39,6 +39,7 @@ class Rabbitmq:
     certificate: Mapping[str, str]
     node_name: str
     cluster_nodes: list[str]
+    cluster_tls: bool
     cookie: str
     consumer_timeout: int
     tcp_keepalive: bool
@@ -82,7 +83,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
     extra_queues = entries.typed_queues(with_vhost(decisions.stack_extra_queues), apps[0]["queue_type"])
     metrics = ["rabbitmq_prometheus"] if decisions.stack_metrics else []
     return Rabbitmq(
-        bind=servers.bind,
+        bind=servers.server_bind,
         reach=servers.reach,
         ctl=in_directory(servers, "bin/rabbitmqctl"),
         ledger_dir=in_directory(servers, "ledger"),
@@ -94,6 +95,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
         certificate=servers.inputs.stored.certificate,
         node_name=servers.broker_nodes[0] if servers.is_contained else own_node,
         cluster_nodes=servers.broker_nodes if servers.is_clustered else [],
+        cluster_tls=servers.nodes_use_tls and servers.inputs.host.name in servers.rabbitmq_on,
         cookie=decisions.stack_erlang_cookie,
         consumer_timeout=applications.apps_consumer_timeout(apps),
         tcp_keepalive=applications.apps_tcp_keepalive(apps),
@@ -205,7 +207,7 @@ def redis(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Redis:
     decisions, only, speaks = servers.decisions, servers.tls_only, servers.servers_speak_tls
     stored = servers.inputs.stored
     return Redis(
-        bind=servers.bind,
+        bind=servers.server_bind,
         reach=servers.reach,
         ledger_dir=in_directory(servers, "ledger"),
         restart=[in_directory(servers, "bin/restart"), BACKEND_CONTAINER] if servers.is_contained else [],

@@ -7,6 +7,7 @@ from functools import cached_property
 
 from ...module_utils.stack.default_logins import REDIS_USER
 from ...module_utils.stack.groups import APPLICATION_GROUPS
+from ..server_settings import is_loopback
 from ..stack import brokers, cluster_nodes
 from ..stack.description import stack_hosts
 from ..stack.managed_addresses import Server, managed_server
@@ -16,6 +17,7 @@ from .inputs import Inputs
 BROKER_CONTAINERS = ("rabbitmq-server", "rabbitmq-server-2", "rabbitmq-server-3")
 BACKEND_CONTAINER = "redis-server"
 MASTER_NAME = "stack"
+LOOPBACK, EVERYWHERE = "127.0.0.1", "0.0.0.0"
 
 
 @dataclass(frozen=True)
@@ -51,10 +53,31 @@ class Servers:
         self.uses_rabbitmq = self.broker["kind"] == brokers.RABBITMQ
         self.hosts = stack_hosts(inputs.inventory.groups)
 
-        self.clients_use_tls = (decisions.stack_tls or "off") != "off"
-        self.tls_only = decisions.stack_tls == "only"
+        self.serves_other_hosts = len(self.hosts) > 1 and bool(self.rabbitmq_on or self.redis_on)
+        # Where Flower, programs and Docker's ports listen.
+        self.bind = decisions.stack_bind or LOOPBACK
+
+        self.tls = str(decisions.stack_tls or "off") if decisions.stack_tls != "" else self._default_tls()
+        self.clients_use_tls = self.tls != "off"
+        self.tls_only = self.tls == "only"
         # Turning TLS off takes two runs: clients, then servers.
         self.servers_speak_tls = self.clients_use_tls or "stack_tls" in inputs.stored.in_use
+
+    def _default_tls(self) -> str:
+        """An existing stack keeps what it has, since it may have clients that only the user knows."""
+        if in_use := self.inputs.stored.in_use:
+            return in_use.get("stack_tls", "off")
+        return "only" if self.serves_other_hosts else "off"
+
+    @property
+    def nodes_use_tls(self) -> bool:
+        """Whether the nodes of the cluster use TLS with each other. They cannot change that one by one."""
+        if len(self.rabbitmq_on) < 2:
+            return False
+        if (asked := self.decisions.stack_cluster_tls) != "":
+            return bool(asked)
+        found = self.inputs.inventory.cluster_has_tls
+        return self.clients_use_tls if found is None else found
 
     # Which hosts run what.
 
@@ -111,12 +134,19 @@ class Servers:
         host uses `stack_bind` instead, unless the user's own certificate requires the name.
         """
         by_name = len(self.hosts) != 1 or self.decisions.stack_tls_source
-        return self.address_of(host) if by_name else self.decisions.stack_bind
+        return self.address_of(host) if by_name else self.bind
 
     @property
-    def bind(self) -> str:
-        """The address on which servers listen: `stack_bind`, or 0.0.0.0 inside a container."""
-        return "0.0.0.0" if self.is_contained else self.decisions.stack_bind
+    def server_bind(self) -> str:
+        """The addresses on which RabbitMQ and Redis listen, with a space between them."""
+        if self.serves_other_hosts and not self.decisions.stack_bind:
+            return f"{self.decisions.stack_address} {LOOPBACK}"
+        return self.service_bind
+
+    @property
+    def service_bind(self) -> str:
+        """The address on which Flower listens: `stack_bind`, or 0.0.0.0 inside a container."""
+        return EVERYWHERE if self.is_contained else self.bind
 
     @property
     def reach(self) -> str:
@@ -124,7 +154,7 @@ class Servers:
         listening address.
         """
         if self.is_contained:
-            return self.decisions.stack_bind
+            return self.bind
         return self.decisions.stack_address if self.decisions.stack_tls_source else ""
 
     def _endpoint(self, managed: Server, on: str, plain_port: int, tls_port: int) -> Endpoint:
@@ -165,8 +195,19 @@ class Servers:
         return self.managed_backend["user"] or (REDIS_USER if self.decisions.stack_default_logins else "")
 
     @property
+    def _is_flower_apart(self) -> bool:
+        """Whether Flower listens on loopback, while the stack's servers are reached by their hosts' names."""
+        return len(self.hosts) > 1 and is_loopback(self.inputs.inventory.flower_bind or LOOPBACK)
+
+    @property
     def flower_host(self) -> str:
-        return self._reached_at(self.flower_on)
+        bind = self.inputs.inventory.flower_bind or LOOPBACK
+        return bind if self._is_flower_apart else self._reached_at(self.flower_on)
+
+    @property
+    def flower_uses_tls(self) -> bool:
+        """Flower has one port, so it speaks TLS only when all servers do. Apart from them it needs none."""
+        return self.tls_only and not self._is_flower_apart
 
     # Several Redis replicate, and a Sentinel beside each says which one is master.
 
@@ -252,11 +293,11 @@ class Servers:
         certificate, for example because it runs only clients.
         """
         decisions, host = self.decisions, self.inputs.host
-        between_nodes = {"brokers"} if decisions.stack_cluster_tls else set()
+        between_nodes = {"brokers"} if self.nodes_use_tls else set()
         needing = {"brokers", "backends", "dashboard"} if self.servers_speak_tls else between_nodes
         if not needing & set(self.host_groups):
             return []
-        own = [host.name, host.address, decisions.stack_address, decisions.stack_bind]
+        own = [host.name, host.address, decisions.stack_address, self.bind]
         # A client that fails over may still ask for the first broker's name, so each has the names of all.
         others = self.rabbitmq_on if host.name in self.rabbitmq_on else []
         return [*own, *decisions.stack_tls_names, *map(self.address_of, others)]

@@ -11,8 +11,8 @@ from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ..fault import Fault
 from ..schema.ports import DISTRIBUTION, EPMD
 from ..schema.stack_types import StackVariables
+from ..server_settings import is_loopback
 from .encryption import client_port
-from .ports import is_loopback
 
 SERVERS = {"brokers": "RabbitMQ", "backends": "Redis"}
 
@@ -33,7 +33,7 @@ def check_reach(bind: str, host: str, groups: Mapping[str, Sequence[str]]) -> It
     else:
         return
     message = f"`stack_bind` is `{bind}` on host {host}: {out_of_reach}"
-    yield Fault(message, f"write `stack_bind: 0.0.0.0`, or a private address of {host}, for {host}")
+    yield Fault(message, "remove `stack_bind` from your group_vars: the servers then listen where needed")
 
 
 Groups = Mapping[str, Sequence[str]]

@@ -15,6 +15,7 @@ from ..stack import cluster_nodes
 Groups = Mapping[str, Sequence[str]]
 # The groups whose hosts show a certificate.
 SERVING = ("brokers", "backends", "dashboard")
+SERVERS = {"brokers": "rabbitmq", "backends": "redis"}
 
 
 def mode(stack: StackVariables) -> str:
@@ -97,14 +98,16 @@ def judge_plain(seen: HostFacts, stack: StackVariables, host: str) -> list[Fault
     ]
 
 
-def judge_nodes(seen: HostFacts, stack: StackVariables, host: str, brokers: Sequence[str]) -> list[Fault]:
-    """Return a fault if `stack_cluster_tls` would be switched while the RabbitMQ cluster runs, or is combined
-    with certificates from `stack_tls_source`.
+def judge_nodes(
+    seen: HostFacts, stack: StackVariables, host: str, brokers: Sequence[str], *, wanted: bool
+) -> list[Fault]:
+    """Return a fault if TLS between the nodes would be switched while the RabbitMQ cluster runs, or is
+    `wanted` with certificates from `stack_tls_source`.
     """
-    wanted, found = bool(stack["stack_cluster_tls"]), bool(seen["cookie"] and seen["cookie"]["encrypted"])
-    if wanted and len(brokers) > 1 and stack["stack_tls_source"]:
-        message = "`stack_cluster_tls` needs the stack's own CA, and `stack_tls_source` names another one"
-        return [Fault(message, "write `stack_cluster_tls: false`")]
+    if wanted and stack["stack_tls_source"]:
+        message = "TLS between the nodes needs the stack's own CA, and `stack_tls_source` names another one"
+        return [Fault(message, "write `stack_cluster_tls: false` if only this stack uses the network")]
+    found = seen["network"]["tls"].get("cluster", wanted)
     if wanted == found or not cluster_nodes.runs_cluster_node(seen["listeners"], host, brokers):
         return []
     message = (
@@ -114,19 +117,27 @@ def judge_nodes(seen: HostFacts, stack: StackVariables, host: str, brokers: Sequ
     return [Fault(message, "./inv down && ./inv up   # the cluster has to stop as a whole")]
 
 
-def plain_text_notes(stack: StackVariables, groups: Groups, host: str) -> list[str]:
-    """Return a warning if hosts send each other passwords without TLS and `stack_tls` is not set. Only the
-    first host with RabbitMQ or Redis gets it; others get [].
+def judge_unset(seen: HostFacts, stack: StackVariables, groups: Groups, host: str) -> list[Fault]:
+    """For an inventory without `stack_tls`, return a fault if a server of this host would serve other hosts
+    in clear text, or would gain or lose TLS. `stack` has the value that the plan has chosen.
     """
-    servers = [*groups.get("brokers", []), *groups.get("backends", [])]
-    others = {member for group in GROUPS for member in groups.get(group, [])} - {host}
-    if stack["stack_tls"] != "" or servers[:1] != [host] or not others:
-        return []
-    return [
-        "passwords and tasks travel between the hosts unencrypted\n"
-        "hint: write `stack_tls: both`, run ./inv up, and "
-        'write `stack_tls: only`; or write `stack_tls: "off"` if only this stack uses the network'
-    ]
+    own = [name for group, name in SERVERS.items() if host in groups.get(group, [])]
+    found = {seen["network"]["tls"].get(name) for name in own}
+    others = sorted({member for group in GROUPS for member in groups.get(group, [])} - {host})
+    if own and others and (mode(stack) == "off" or False in found):
+        message = (
+            f"the servers of host {host} are set up without TLS, so {', '.join(others)} would send them "
+            "passwords and tasks unencrypted"
+        )
+        hint = (
+            "write `stack_tls: both` in your group_vars, run ./inv up, and then write `stack_tls: only`; or "
+            'write `stack_tls: "off"` if only this stack uses the network'
+        )
+        return [Fault(message, hint)]
+    if mode(stack) == "off" and True in found:
+        message = f"the servers of host {host} are set up with TLS, and `stack_tls` is not set"
+        return [Fault(message, 'write `stack_tls: only` in your group_vars, or `stack_tls: "off"` to end it')]
+    return []
 
 
 def judge_files(stack: StackVariables, groups: Groups, host: str) -> list[Fault]:

@@ -30,7 +30,7 @@ KEPT: Final = (
     "cpus",
     "host_name",
     "packages",
-    "ports",
+    "network",
     "permits_deprecated",
     "ahead",
 )

@@ -13,8 +13,9 @@ from ...module_utils.in_application.named_brokers import Named
 from ...module_utils.messages.phrases import counted, some_names
 from ..fault import Fault
 from ..schema.ports import SERVER_PORTS
+from ..server_settings import is_loopback
 from .macos import is_mac
-from .ports import ANY, freeing_command, held_port_fault, is_loopback, judge_ports
+from .ports import ANY, freeing_command, held_port_fault, judge_ports
 from .wanted import Wanted
 
 GROUPS = {"rabbitmq": "brokers", "redis": "backends"}

@@ -9,10 +9,10 @@ from ..fault import Fault
 from ..inventory.apps import applications
 from ..schema.ports import FLOWER, PORTS, SENTINEL, WATCHER, Port
 from ..schema.stack_types import StackVariables
+from ..server_settings import is_loopback
 from ..stack import brokers
 from ..stack.description import stack_hosts
 from . import encryption
-from .ports import is_loopback
 
 HINT = (
     "use a firewall to admit only the stack's hosts and clients; docs/reference/ports.md says who needs "
@@ -20,12 +20,6 @@ HINT = (
 )
 # These two have no host's name, so that twenty hosts make one note.
 WATCHERS = "the watchers' metrics on port {} can be reached from other machines: {}"
-UNGUARDED = Fault(
-    "the stack's ports are still unrestricted: ports without a login listen on `stack_bind`, Flower's "
-    "/metrics asks for no password, and RabbitMQ 4 offers an anonymous login",
-    "write `stack_ports: guarded` (./inv up then restarts RabbitMQ and Flower), or `stack_ports: open` to "
-    "keep them so",
-)
 
 
 def notes(
@@ -46,7 +40,7 @@ def notes(
         Fault(f"host {host} listens at {address} on ports that need a trusted network", HINT, tuple(ports))
         for address, ports in by_address.items()
     ]
-    return [*of_host, *found, *([UNGUARDED] if _keeps_open_ports(stack, roles, groups) else [])]
+    return [*of_host, *found]
 
 
 def reachable(
@@ -61,17 +55,23 @@ def reachable(
     return {int(number) for number in numbers if str(number).isdigit()}
 
 
+def _of(stack: StackVariables, groups: Sequence[str]) -> list[Port]:
+    """The ports of a host that is in `groups`."""
+    return [
+        port for port in PORTS if port.group in ("", *groups) and (not port.needs or stack.get(port.needs))
+    ]
+
+
 def _beyond_loopback(
     stack: StackVariables, roles: Mapping[str, object], groups: Sequence[str], backends: int
 ) -> Iterator[tuple[Port, str]]:
     """Yield each port of a host that listens beyond loopback, with its address."""
     is_contained = stack["stack_runs_on"] == "compose"
-    for port in PORTS:
-        is_here = port.group in ("", *groups) and (not port.needs or stack.get(port.needs))
-        if not is_here or (is_contained and not port.is_published) or (port is SENTINEL and backends < 2):
+    for port in _of(stack, groups):
+        if (is_contained and not port.is_published) or (port is SENTINEL and backends < 2):
             continue
         # In containers, `stack_bind` is where Docker publishes the ports.
-        address = str((stack["stack_bind"] if is_contained else _address(port, roles)) or "0.0.0.0")
+        address = str(stack["stack_bind"] or "127.0.0.1") if is_contained else _address(port, roles)
         if not is_loopback(address):
             yield port, address
 
@@ -87,11 +87,12 @@ def _numbers(port: Port, stack: StackVariables, roles: Mapping[str, object]) -> 
     return [] if mode == "only" else plain, [stack.get(port.tls_variable, port.tls_number)]
 
 
-def _address(port: Port, roles: Mapping[str, object]) -> Any:
-    """Return the address on which a port listens, from the role variables `roles`. A RabbitMQ port without an
-    address of its own has `rabbitmq_bind`.
+def _address(port: Port, roles: Mapping[str, object]) -> str:
+    """Return the address on which a port listens, from the role variables `roles`; of several, one beyond
+    loopback. A RabbitMQ port without an address of its own has `rabbitmq_bind`.
     """
-    return roles.get(port.bind) or (roles.get("rabbitmq_bind") if port.group == "brokers" else "")
+    bind = roles.get(port.bind) or (roles.get("rabbitmq_bind") if port.group == "brokers" else "")
+    return min(str(bind or "0.0.0.0").split(), key=is_loopback)
 
 
 def _unprotected_ports(
@@ -103,20 +104,41 @@ def _unprotected_ports(
     if port is FLOWER:
         no_login = [] if roles.get("flower_metrics_login") else ["no login for /metrics"]
     variable, value = port.encrypted_by or ("", "")
-    no_tls = [] if stack.get(variable) == value else ["no TLS"]
+    no_tls = [] if roles.get(variable, stack.get(variable)) == value else ["no TLS"]
     if no_login or no_tls:
         yield from ((number, ", ".join([*no_login, *no_tls])) for number in plain)
     if no_login:
         yield from ((number, no_login[0]) for number in tls)
 
 
-def _keeps_open_ports(stack: StackVariables, roles: Mapping[str, object], groups: Sequence[str]) -> bool:
-    """Whether RabbitMQ or Flower lets other hosts in without a login, while `stack_ports` is not set."""
-    has_flower = "dashboard" in groups and any(app["flower"] is not False for app in applications(stack))
-    is_open = ("brokers" in groups and roles.get("rabbitmq_anonymous_login")) or (
-        has_flower and not roles.get("flower_metrics_login")
-    )
-    return bool(is_open and not stack["stack_ports"] and not is_loopback(stack["stack_bind"] or "::1"))
+def check_address(
+    stack: StackVariables, roles: Mapping[str, object], groups: Sequence[str], host: str, *, is_own: bool
+) -> Iterator[Fault]:
+    """Yield a fault if a service has to listen on `stack_address`, and that is not the host's own."""
+    address = stack["stack_address"]
+    if not (stack["stack_bind"] or is_own) and any(
+        _address(port, roles) == address for port in _of(stack, groups)
+    ):
+        yield Fault(
+            f"host {host} cannot listen on `{address}`, since it does not know that as an address of its own "
+            "that other hosts can reach",
+            f"hostname -I   # on {host}; write the one that the other hosts reach as its `stack_address`, or "
+            "`stack_bind: 0.0.0.0` to listen on all",
+        )
+
+
+def check_bare_passwords(variables: Mapping[str, Sequence[str]], kept: Sequence[str]) -> Iterator[Fault]:
+    """Yield a fault for each of the applications' `variables` that only the password of Redis' administrator
+    would make work, unless the application's services are `kept` as they are.
+    """
+    for label, names in variables.items():
+        for name in () if label in kept else names:
+            yield Fault(
+                f"`{name}` of `{label}` takes its password for Redis without its user, and only the "
+                "administrator's password works so, which opens the other applications' data",
+                "pass `{{ stack_app_redis_url | urlsplit('username') }}` to your Redis client in another "
+                f"variable; or to accept that, use `{{{{ stack_redis_password }}}}` in `{name}`",
+            )
 
 
 def check_default_logins(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ipaddress
 import shlex
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -101,14 +100,6 @@ def firewall_notes(manager: str, ports: Sequence[int], others: Sequence[str], ho
         f"Rabbitry does not configure firewalld on host {host}: if it is running, {who}\nhint: {command}   "
         f"# on {host}"
     ]
-
-
-def is_loopback(address: str) -> bool:
-    """Whether a server that listens on this address can be reached from its own host only."""
-    try:
-        return ipaddress.ip_address(address).is_loopback
-    except ValueError:
-        return address in LOOPBACK_NAMES
 
 
 def freeing_command(listener: Listener) -> str:

@@ -25,6 +25,7 @@ from ..schema.stack_types import StackVariables
 from ..source import needs, sent_values
 from ..source.application import Application
 from ..stack import brokers, celery_versions, cluster_nodes
+from ..stack.description import stack_hosts
 from ..stack.managed_addresses import managed_server
 from . import (
     application,
@@ -86,7 +87,12 @@ class ProbedHost:
         faults = list(between_hosts.judge_peers(facts["peers"], host))
         faults += open_ports.check_default_logins(stack, self.role_variables[0], self.target.groups, host)
         faults += encryption.judge_plain(facts, stack, host)
-        faults += encryption.judge_nodes(facts, stack, host, self.target.groups.get("brokers", []))
+        nodes, values = self.target.groups.get("brokers", []), self.role_variables[0]
+        wanted = bool(values.get("rabbitmq_cluster_tls"))
+        faults += encryption.judge_nodes(facts, stack, host, nodes, wanted=wanted)
+        if len(stack_hosts(self.target.groups)) > 1:
+            is_own = facts["network"]["has_address"]
+            faults += open_ports.check_address(stack, values, groups, host, is_own=is_own)
         faults += self._of_handshake[0]
         faults += broker_change.judge_tasks_left(facts, stack, host)
         faults += self._of_managed_servers()[0]
@@ -113,13 +119,12 @@ class ProbedHost:
         return faults + self._of_needs[0]
 
     def warnings(self) -> list[str]:
-        """Return warnings about unwise setups: an even number of brokers, traffic between hosts without TLS,
-        a certificate that some clients reject.
+        """Return warnings about unwise setups: an even number of brokers, a certificate that some clients
+        reject.
         """
         host, groups = self.target.host, self.target.groups
         return [
             *between_hosts.judge_brokers(groups.get("brokers", []), host),
-            *encryption.plain_text_notes(self.stack, groups, host),
             *self._of_handshake[1],
             *self.of_variable_files,
             *self._of_needs[1],

@@ -22,6 +22,7 @@ from ..schema.option import Option
 from ..schema.ports import DISTRIBUTION, EPMD, METRICS, SENTINEL, SERVER_PORTS, WATCHER
 from ..schema.stack import GROUPS, STACK
 from ..schema.stack_types import StackVariables, Worker
+from ..server_settings import is_loopback
 from ..sizes import size
 from ..source.application import Application
 from ..stack import brokers, celery_programs
@@ -29,13 +30,13 @@ from ..stack.apps import of_project, variable_of
 from ..stack.rabbitmq_vendor import uses_vendor_packages, vendor_fault
 from . import application, between_hosts, broker_change, database, deploy, encryption, open_ports
 from .between_hosts import check_reach
+from .encryption import SERVERS
 from .managed import managed_logins
-from .ports import WantedPort, is_loopback
+from .ports import WantedPort
 from .wanted import Wanted
 
 VENDOR = "stack_rabbitmq"
 PACKAGES = ("rabbitmq-server", "redis-server", "erlang-base")
-SERVERS = {"brokers": "rabbitmq", "backends": "redis"}
 # Prefixes that users' own variables may have too; nobody sets those of these roles but the wiring.
 SHARED_PREFIXES = {"service_", "watch_", "backup_"}
 
@@ -122,7 +123,9 @@ def check(stack: StackVariables, target: TargetHost) -> list[Fault]:
 
 def ports(stack: StackVariables, role_values: Mapping[str, Any], target: TargetHost) -> list[WantedPort]:
     """The ports on which this host's services will listen."""
-    bind = str(stack["stack_bind"] or "0.0.0.0")
+    bind = str(stack["stack_bind"] or "127.0.0.1")
+    # A server's two addresses count as all.
+    of_servers = "0.0.0.0" if _needs_address(stack, target) else bind
     groups, closed = target.own_groups, encryption.closed_port_variables(stack)
     wanted: list[WantedPort] = []
 
@@ -137,9 +140,14 @@ def ports(stack: StackVariables, role_values: Mapping[str, Any], target: TargetH
             continue
         number = stack.get(variable, role_values.get(variable))
         if port is DISTRIBUTION:
-            want(port.number if number is None else number, "the broker's command line tools", variable)
+            want(
+                port.number if number is None else number,
+                "the broker's command line tools",
+                variable,
+                of_servers,
+            )
         elif number is not None:
-            want(number, purpose, variable)
+            want(number, purpose, variable, of_servers)
     for app in applications(stack):
         # A Flower whose switch is missing or invalid is checked like a running one.
         if "dashboard" in groups and app["flower"] is not False and app["flower_port"] is not None:
@@ -155,12 +163,18 @@ def ports(stack: StackVariables, role_values: Mapping[str, Any], target: TargetH
     if "monitoring" in groups and role_values.get("monitoring_port"):
         want(role_values["monitoring_port"], "Prometheus", "monitoring_port", "127.0.0.1")
     if stack["stack_metrics"] and "brokers" in groups:
-        want(METRICS.number, METRICS.what)
+        want(METRICS.number, METRICS.what, at=of_servers)
     if "brokers" in groups:
         shared = ("epmd", "systemd")
         # Whatever its address is, epmd listens on loopback too.
         wanted.append(WantedPort(number=EPMD.number, bind="0.0.0.0", purpose=EPMD.what, shared_with=shared))
     return wanted
+
+
+def _needs_address(stack: StackVariables, target: TargetHost) -> bool:
+    """Whether services of this host may have to listen on its `stack_address`."""
+    hosts = {host for group in GROUPS for host in target.groups.get(group, ())}
+    return len(hosts) > 1 and stack["stack_bind"] in ("", "0.0.0.0")
 
 
 def probe_arguments(
@@ -185,7 +199,7 @@ def probe_arguments(
         "packages": [*PACKAGES, *(["valkey-server"] if stack["stack_redis_package"] else [])],
         "disks": [str(stack["stack_home"])] if stack["stack_home"] else [],
         "peers": between_hosts.peers(target.host, target.groups, target.addresses, stack),
-        "address": str(stack["stack_address"] or "") if stack["stack_bind"] == "0.0.0.0" else "",
+        "address": str(stack["stack_address"] or "") if _needs_address(stack, target) else "",
         "upgrades": target.upgrades,
         "closing": encryption.ports_to_close(stack, target.groups),
         "applications": application.probe_request(

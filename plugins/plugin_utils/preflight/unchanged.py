@@ -52,7 +52,7 @@ def host_record(
 
 
 def _system(seen: HostFacts) -> list[object]:
-    return [seen["os"], seen["supervisor"], seen["ports"]["has_address"]]
+    return [seen["os"], seen["supervisor"], seen["network"]["has_address"]]
 
 
 def _renewal(certificate: str) -> float:

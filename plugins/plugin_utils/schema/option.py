@@ -144,7 +144,7 @@ def convert(value: Any, option: Option) -> Any:
         return {}
     if value is None:
         raise ValueError(NOTHING)
-    if kind is None:
+    if kind is None or value == option.default == "":
         plain = value
     elif option.type in ("str", "path"):
         plain = value if isinstance(value, str) else _scalar(value, option)

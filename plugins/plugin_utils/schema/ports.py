@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 PASSWORD = "password"
-BIND = "`stack_bind`"
-GUARDED = "`stack_address` if the ports are [guarded](#guarded-ports), and otherwise `stack_bind`"
+BIND = "loopback, and `stack_address` if the stack has several hosts"
+ADDRESS = "loopback, or `stack_address` if the stack has several hosts"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -53,6 +53,7 @@ MANAGEMENT = Port(
     tls_variable="stack_management_tls_port",
     group="brokers",
     bind="rabbitmq_bind",
+    at=ADDRESS,
     is_published=True,
     needed_by="the stack's hosts, administrators",
 )
@@ -61,7 +62,7 @@ EPMD = Port(
     number=4369,
     group="brokers",
     bind="rabbitmq_distribution_bind",
-    at=f"loopback. In a cluster, also {GUARDED}",
+    at="loopback, and `stack_address` in a cluster",
     login="",
     needed_by="the other brokers",
 )
@@ -69,10 +70,10 @@ DISTRIBUTION = Port(
     what="Erlang distribution, where whoever has the cookie can run code",
     number=25672,
     variable="rabbitmq_distribution_port",
-    encrypted_by=("stack_cluster_tls", True),
+    encrypted_by=("rabbitmq_cluster_tls", True),
     group="brokers",
     bind="rabbitmq_distribution_bind",
-    at=f"loopback. In a cluster: {GUARDED}",
+    at="loopback, or `stack_address` in a cluster",
     login="the cookie",
     needed_by="the other brokers",
 )
@@ -83,7 +84,7 @@ METRICS = Port(
     group="brokers",
     needs="stack_metrics",
     bind="rabbitmq_metrics_bind",
-    at=GUARDED,
+    at=ADDRESS,
     login="",
     needed_by="Prometheus",
 )
@@ -95,7 +96,6 @@ REDIS = Port(
     tls_variable="stack_redis_tls_port",
     group="backends",
     bind="redis_bind",
-    login="one password for all applications, with all rights",
     is_published=True,
     needed_by="the stack's hosts, readers of results",
 )
@@ -107,7 +107,7 @@ SENTINEL = Port(
     tls_variable="stack_sentinel_tls_port",
     group="backends",
     bind="redis_bind",
-    at=f"{BIND}, if several hosts run Redis",
+    at="loopback and `stack_address`, if several hosts run Redis",
     needed_by="the stack's hosts, readers of results",
 )
 FLOWER = Port(
@@ -117,7 +117,7 @@ FLOWER = Port(
     encrypted_by=("stack_tls", "only"),
     group="dashboard",
     bind="flower_bind",
-    login="password. `/metrics` needs it only if the ports are guarded",
+    at="loopback",
     is_published=True,
     needed_by="administrators",
 )
@@ -127,7 +127,7 @@ WATCHER = Port(
     variable="stack_watch_port",
     needs="stack_watch",
     bind="watch_bind",
-    at=f"loopback. If Prometheus runs on another host: {GUARDED}",
+    at="loopback, or `stack_address` if Prometheus runs on another host",
     login="",
     needed_by="Prometheus",
 )

@@ -66,10 +66,11 @@ MANAGED = {
 
 ADDRESSES = {
     "stack_bind": Setting(
-        "the address that services listen on",
-        "127.0.0.1",
+        "the address that all services listen on; by default loopback, and for RabbitMQ and Redis also "
+        "`stack_address` if the stack has several hosts",
+        "{{ '127.0.0.1' | rabbitry.stack.unasked }}",
         form="address",
-        more="With loopback, other machines cannot reach them.",
+        example="0.0.0.0",
     ),
     "stack_address": Setting(
         "the address at which other hosts reach this host",
@@ -79,13 +80,12 @@ ADDRESSES = {
         more="This may be a private network's address.",
     ),
     "stack_ports": Setting(
-        "whether access to ports without a password is restricted; a new stack uses `guarded`",
-        "",
+        "whether access to ports without a password is restricted",
+        "guarded",
         choices=("guarded", "open"),
-        example="guarded",
+        empty=True,
         more="`guarded`: ports without a login listen on `stack_address`, not on all addresses; Flower's "
-        "/metrics asks for the password; RabbitMQ offers no anonymous login. `open`: none of these. "
-        "Empty: a service keeps what it has.",
+        "/metrics asks for the password; RabbitMQ offers no anonymous login. `open`: none of these.",
     ),
     "stack_amqp_port": port_setting("the broker's port for AMQP", ports.AMQP.number),
     "stack_management_port": port_setting(
@@ -107,8 +107,8 @@ ENCRYPTION = {
         example="only",
         shape="str | bool",
         more="`only`: AMQP, the management API, Redis and Flower use TLS, and every client checks the host"
-        " name. An existing stack goes from `off` to `both` to `only`. Empty is `off`, with a note "
-        "where there are several hosts.",
+        " name. An existing stack goes from `off` to `both` to `only`. Empty: a new stack on "
+        "several hosts gets `only`, one on a single host `off`, and an existing stack keeps what it has.",
     ),
     "stack_amqp_tls_port": port_setting("the broker's port for AMQP with TLS", ports.AMQP.tls_number),
     "stack_management_tls_port": port_setting(
@@ -139,8 +139,12 @@ ENCRYPTION = {
     ),
     "stack_cluster_tls": Setting(
         "whether the nodes of a RabbitMQ cluster use TLS with each other",
-        False,
-        more="The whole cluster has to stop to change it.",
+        "",
+        type="bool",
+        example="true",
+        shape="bool | str",
+        more="The whole cluster has to stop to change it. Empty: a new cluster does unless `stack_tls` is "
+        "`off`, and an existing one keeps what it has.",
     ),
 }
 
@@ -184,7 +188,7 @@ PACKAGES = {
     ),
     "stack_rabbitmq_vendor_version": Setting(
         "the RabbitMQ version to install from the vendor",
-        "4.4.1",
+        "4.4.2",
         form="version",
         example="4.2.10",
         more="Only the newest series gets the vendor's fixes. Brokers of 4.2 and 4.3 move to it with their"

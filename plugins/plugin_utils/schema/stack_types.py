@@ -171,7 +171,7 @@ class StackVariables(TypedDict):
     stack_sentinel_tls_port: int | None
     stack_tls_source: dict[str, str] | None
     stack_tls_names: list[str] | None
-    stack_cluster_tls: bool | None
+    stack_cluster_tls: bool | str | None
     stack_vhost: str | None
     stack_user: str | None
     stack_admin_user: str | None
@@ -307,7 +307,7 @@ class StackValues:
     stack_sentinel_tls_port: int
     stack_tls_source: dict[str, str]
     stack_tls_names: list[str]
-    stack_cluster_tls: bool
+    stack_cluster_tls: bool | str
     stack_admin_user: str
     stack_monitor_user: str
     stack_flower_user: str

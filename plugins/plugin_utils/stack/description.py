@@ -48,6 +48,7 @@ class DescribedStack(TypedDict):
     flower_on: str
     tls: str | bool
     encrypted: dict[str, bool]
+    unencrypted_cluster: bool
     trusted: str
     plain_ports: list[int]
     amqp_port: int
@@ -165,6 +166,7 @@ def stack_description(
         metrics=decisions["metrics"],
         default_logins=decisions["default_logins"],
         own_flushing=decisions.get("own_flushing", False),
+        unencrypted_cluster=decisions["unencrypted_cluster"],
         own_logins=tuple(decisions["own_logins"]),
     )
     # Only the thresholds that the inventory sets are written.
@@ -206,7 +208,7 @@ def _app(
         on=decisions["flower_on"],
         service=app_service(app, "flower"),
         path=(app["flower_url_prefix"] or "").rstrip("/"),
-        tls=decisions["tls"] == "only",
+        tls=decisions["encrypted"]["flower"],
     )
     placed = [
         (host, one) for host in hosts if "workers" in host["groups"] for one in host["workers"][app["label"]]

@@ -121,7 +121,7 @@ argument_specs:
       celery_worker_bind:
         description: IP address on which `celery_worker_programs` listen.
         type: str
-        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
+        default: "127.0.0.1"
 
       ## The application, as the role celery_app has set it up
       celery_worker_app:

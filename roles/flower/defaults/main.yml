@@ -26,7 +26,7 @@ flower_user_name: flower
 flower_password: ""
 
 # Whether `/metrics`, which shows the names of tasks and workers, needs the login too.
-flower_metrics_login: false
+flower_metrics_login: true
 
 ## Network
 

@@ -33,13 +33,13 @@ argument_specs:
       flower_metrics_login:
         description: Whether `/metrics`, which shows the names of tasks and workers, needs the login too.
         type: bool
-        default: false
+        default: true
 
       ## Network
       flower_bind:
         description: IP address on which Flower listens. Whoever logs in can run tasks, so keep it on loopback or use TLS.
         type: str
-        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
+        default: "127.0.0.1"
       flower_port:
         description: TCP port on which Flower listens.
         type: int

@@ -52,7 +52,7 @@ rabbitmq_package_source: distribution
 rabbitmq_vendor_url: ""
 
 # Version of RabbitMQ to install from `vendor`, with or without the package's revision.
-rabbitmq_vendor_version: 4.4.1
+rabbitmq_vendor_version: 4.4.2
 
 # Version of Erlang to install from `vendor`. One that this RabbitMQ does not support is refused.
 rabbitmq_vendor_erlang_version: 27.3.4
@@ -66,7 +66,8 @@ rabbitmq_newer_packages: []
 
 ## Network
 
-# IP address on which AMQP and the management API listen.
+# IP addresses on which AMQP listens, with a space between them. The management API listens on the first one, which on Linux may be
+# a host name.
 rabbitmq_bind: 127.0.0.1
 
 # TCP port for AMQP clients.
@@ -79,7 +80,7 @@ rabbitmq_management_port: 15672
 rabbitmq_metrics_bind: ""
 
 # Whether RabbitMQ 4 offers the mechanism ANONYMOUS, which logs a client in as `guest` if that user exists.
-rabbitmq_anonymous_login: true
+rabbitmq_anonymous_login: false
 
 # Whether the broker uses TCP keepalive to notice dead clients that send no heartbeats.
 rabbitmq_tcp_keepalive: false

@@ -159,7 +159,7 @@ argument_specs:
       rabbitmq_vendor_version:
         description: Version of RabbitMQ to install from `vendor`, with or without the package's revision.
         type: str
-        default: "4.4.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_version
+        default: "4.4.2"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_rabbitmq_vendor_version
       rabbitmq_vendor_erlang_version:
         description: Version of Erlang to install from `vendor`. One that this RabbitMQ does not support is refused.
         type: str
@@ -178,9 +178,11 @@ argument_specs:
 
       ## Network
       rabbitmq_bind:
-        description: IP address on which AMQP and the management API listen.
+        description: >-
+          IP addresses on which AMQP listens, with a space between them. The management API listens on the first one,
+          which on Linux may be a host name.
         type: str
-        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
+        default: "127.0.0.1"
       rabbitmq_port:
         description: TCP port for AMQP clients.
         type: int
@@ -196,7 +198,7 @@ argument_specs:
       rabbitmq_anonymous_login:
         description: Whether RabbitMQ 4 offers the mechanism ANONYMOUS, which logs a client in as `guest` if that user exists.
         type: bool
-        default: true
+        default: false
       rabbitmq_tcp_keepalive:
         description: Whether the broker uses TCP keepalive to notice dead clients that send no heartbeats.
         type: bool
@@ -301,7 +303,7 @@ argument_specs:
       rabbitmq_cluster_tls:
         description: Whether the nodes use TLS with each other, with `rabbitmq_certificate`. Stop all nodes before you change this.
         type: bool
-        default: false  # `./inv render` copies from plugins/plugin_utils/schema/: stack_cluster_tls
+        default: false
       rabbitmq_cookie:
         description: Erlang cookie, the secret that all nodes of a cluster share; empty keeps the node's current one.
         type: str

@@ -23,7 +23,7 @@ argument_specs:
       redis_bind:
         description: IP addresses on which Redis listens, separated by spaces.
         type: str
-        default: "127.0.0.1"  # `./inv render` copies from plugins/plugin_utils/schema/: stack_bind
+        default: "127.0.0.1"
       redis_port:
         description: TCP port on which Redis listens.
         type: int

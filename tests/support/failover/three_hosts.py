@@ -74,7 +74,8 @@ class Three:
 
     def decide(self, more: str = "") -> None:
         """Write what the environment decides, with further lines."""
-        self.site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + more)
+        plain = "" if "stack_tls:" in more else "stack_tls: off\n"
+        self.site.write(f"inventory/group_vars/{ENV}.yml", VARIABLES + plain + more)
 
     def inv(self, *words: str, seconds: float = 300, check: bool = True) -> Any:
         """Run a command on the environment."""

@@ -177,6 +177,17 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
 DRAIN_OR_REVIVAL = r"maintenance \(drain\) mode|ready to be shut down for maintenance"
 
 
+def unencrypted_cluster(stack: Stack, evidence: Evidence) -> Finding | None:
+    """The cluster's nodes have no TLS between them, although the inventory has not chosen that."""
+    if (
+        stack.unencrypted_cluster
+        and evidence.broker_details.nodes
+        and evidence.host == stack.brokers[0].amqp.on
+    ):
+        return Finding("the nodes of RabbitMQ copy every message to each other unencrypted")
+    return None
+
+
 def drained(stack: Stack, evidence: Evidence) -> Finding | None:
     """This host's RabbitMQ node runs, but is drained: it is in maintenance mode and takes no clients."""
     # The log tells where no other node does: of a single node, and in older releases.

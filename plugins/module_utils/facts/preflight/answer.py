@@ -209,13 +209,12 @@ class ForeignServer(TypedDict):
 
 
 class Cookie(TypedDict):
-    """Facts about the host's RabbitMQ: the `digest` of its Erlang cookie, the names of the nodes with data on
-    the host (`members`), and whether nodes talk to each other by TLS (`encrypted`).
+    """Facts about the host's RabbitMQ: the `digest` of its Erlang cookie, and the names of the nodes with
+    data on the host (`members`).
     """
 
     digest: str
     members: list[str]
-    encrypted: bool
 
 
 class UnreachablePeer(TypedDict):
@@ -229,12 +228,12 @@ class UnreachablePeer(TypedDict):
     closed: dict[str, str]
 
 
-class PortGuards(TypedDict):
-    """How exposed the host's ports are: `open` lists the roles whose port has no password or listens on all
-    addresses, and `has_address` is whether the host's address in the stack is one of its own.
+class Network(TypedDict):
+    """`tls` says of `rabbitmq`, `redis` and RabbitMQ's `cluster`, if they are set up, whether they have TLS.
+    `has_address` is whether the host's address in the stack is one of its own.
     """
 
-    open: list[str]
+    tls: dict[str, bool]
     has_address: bool
 
 
@@ -277,6 +276,6 @@ class HostFacts(LedgerFacts, HostName, _AddedByPreflight):
     permits_deprecated: bool
     needs_quorum: bool
     peers: list[UnreachablePeer]
-    ports: PortGuards
+    network: Network
     time: float
     seconds: float

@@ -22,7 +22,7 @@ from ...rabbitmq import erlang_cookie
 from ...rabbitmq.deprecated_features import LINES
 from ...records.ledger_entry import CLOSED
 from ...services import resting
-from . import foreign_servers, guarded_ports, peers
+from . import foreign_servers, network, peers
 from .answer import AppOnHost, Cookie, DatabaseFault, ForeignServer, HostFacts, LedgerFacts, ManagedFault
 from .request import AppRequest, AppUrl, FormerBrokers, ManagedServers, ProbeRequest
 
@@ -101,7 +101,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         "permits_deprecated": _permits_deprecated(),
         "needs_quorum": bool(data) and not synchronous.is_possible(Path(data)),
         "peers": peers.unreachable_peers(arguments["peers"]),
-        "ports": guarded_ports.port_guards(arguments["address"]),
+        "network": network.network(arguments["address"]),
         "time": 0,
         "seconds": 0,
     }

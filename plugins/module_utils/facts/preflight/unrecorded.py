@@ -13,7 +13,7 @@ from ...records import ledger
 from ...services import launchd, supervisor, supervisord
 from .answer import ForeignServer
 from .foreign_servers import table_of_servers
-from .guarded_ports import WRITTEN
+from .network import WRITTEN
 
 HINT = "./inv up --full   # recreates them, and keeps all data and passwords"
 

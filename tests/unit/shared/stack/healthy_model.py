@@ -23,6 +23,7 @@ HEALTHY: dict[str, Any] = {
     "stack_env": "local",
     "stack_runs_on": "hosts",
     "stack_state_dir": "/tmp/state",
+    "stack_bind": "127.0.0.1",
     "stack_address": "web1",
     "stack_tls": "off",
     "stack_erlang_cookie": "",
@@ -129,7 +130,7 @@ SEEN: dict[str, Any] = {
     "permits_deprecated": False,
     "needs_quorum": False,
     "applications": {},
-    "ports": {"open": [], "has_address": False},
+    "network": {"tls": {}, "has_address": False},
     "os": system_with(
         {"system": "Linux", "id": "debian", "version": "13", "name": "Debian GNU/Linux 13 (trixie)"}
     ),

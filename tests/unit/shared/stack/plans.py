@@ -23,20 +23,27 @@ def planned(
     host: dict[str, object] | None = None,
     stored: dict[str, object] | None = None,
     overrides: dict[str, object] | None = None,
+    inventory: dict[str, object] | None = None,
     deploys: bool = False,
     **decisions: object,
 ) -> Plan:
     """The plan of the host `on`; a host's address is its name with `.lan`."""
     hosts = list(dict.fromkeys(name for members in groups.values() for name in members))
+    # An empty `stack_bind` stands for its default, which is cleared after the values have been checked.
+    is_unasked = decisions.get("stack_bind") == "" and not decisions.pop("stack_bind")
     stack, refused = read_model({**HEALTHY, "stack_address": f"{on}.lan", **decisions})
+    stack |= {"stack_bind": ""} if is_unasked else {}
     assert not refused
     own = [group for group, members in groups.items() if on in members]
     facts = {"connection": "ssh", "layout": LINUX.facts(), "supervisor": "systemd", **(host or {})}
+    inventory = {"flower_bind": stack["stack_bind"], **(inventory or {})}
     return plan(
         inputs.Inputs(
             decisions=inputs.Decisions.of(stack),
             inventory=inputs.Inventory(
-                groups={**groups, "all": hosts}, addresses={name: f"{name}.lan" for name in hosts}
+                groups={**groups, "all": hosts},
+                addresses={name: f"{name}.lan" for name in hosts},
+                **inventory,
             ),
             host=inputs.Host(name=on, address=on, groups=own, **facts),
             controller=inputs.Controller(

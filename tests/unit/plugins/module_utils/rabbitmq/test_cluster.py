@@ -116,17 +116,6 @@ def test_data_of_another_cluster_is_not_parted_from_it(host: Path) -> None:
     assert "OLD" not in str(erlang_cookie.cookie_facts(host))
 
 
-@pytest.mark.as_linux
-def test_nodes_speak_tls_if_they_are_started_with_it(host: Path) -> None:
-    """The file with their certificates stays when they no longer do."""
-    folder = host / "etc/rabbitmq"
-    folder.mkdir(parents=True)
-    (folder / "inter_node_tls.config").touch()
-    assert not erlang_cookie.cookie_facts(host)["encrypted"]
-    (folder / "rabbitmq-env.conf").write_text('CTL_ERL_ARGS="-proto_dist inet_tls"', encoding="utf-8")
-    assert erlang_cookie.cookie_facts(host)["encrypted"]
-
-
 class Api(Management):
     """What three nodes answer; `absent` do not run, `old` is an API that cannot add members."""
 

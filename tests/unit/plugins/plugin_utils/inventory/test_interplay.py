@@ -158,7 +158,7 @@ def test_values_that_do_not_fit_are_refused(changes: dict[str, Any], message: st
         (
             {**EVERYWHERE, "brokers": ["web1", "web2"]},
             "`stack_bind` is `127.0.0.1` on host web1: web2 cannot form a cluster with it",
-            "write `stack_bind: 0.0.0.0`",
+            "remove `stack_bind`",
         ),
         (
             {**EVERYWHERE, "workers": []},

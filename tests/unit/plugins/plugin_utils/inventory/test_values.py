@@ -51,7 +51,7 @@ from tests.unit.shared.stack.healthy_model import FILE, faults_of, worker
         ({"stack_vhost": "a\nb"}, "without control characters", "stack_vhost: app"),
         ({"stack_user": "é" * 128}, "1 to 255 bytes", "stack_user: app"),
         ({"stack_admin_user": "a:b"}, "which ends the name in HTTP logins", "stack_admin_user: admin"),
-        ({"stack_bind": "not an address"}, "must be an IP address or a host name", "stack_bind: 127.0.0.1"),
+        ({"stack_bind": "not an address"}, "must be an IP address or a host name", "stack_bind: 0.0.0.0"),
         ({"stack_home": "opt"}, "`opt` and must be an absolute path", "stack_home: /opt/rabbitry"),
         (
             {"stack_app_module": "my-app"},

@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.accounts import _has_own_logins
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.inputs import Stored
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import as_variable
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_ports import check_bare_passwords
 
 from tests.unit.shared.stack.plans import CLUSTER, planned
 
@@ -96,6 +97,12 @@ def test_a_variable_with_only_the_password_gets_one_that_works(has_user):
     made = planned(stack_apps=[TWO[0], {**TWO[1], "environment": variables}], stack_redis_password="of-stack")
     given = made.by_app["blog"].celery_app.environment
     assert given["PASSWORD"] == (own if has_user else "of-stack") and own in given["URL"]
+    # No service gets that password unasked.
+    faults = list(check_bare_passwords(made.bare_passwords, made.kept))
+    assert [fault.message.partition(" takes")[0] for fault in faults] == (
+        [] if has_user else ["`PASSWORD` of `blog`"]
+    )
+    assert not list(check_bare_passwords(made.bare_passwords, ["blog"]))
 
 
 @pytest.mark.parametrize(

@@ -69,31 +69,43 @@ NODES = ["a", "b", "c"]
 
 def running(encrypted: bool) -> dict[str, Any]:
     node = {"port": 25672, "ours": True, "program": "beam.smp"}
-    return {"listeners": [node], "cookie": {"encrypted": encrypted}}
+    return {"listeners": [node], "network": {"tls": {"cluster": encrypted}}}
 
 
 def test_a_running_cluster_has_to_stop_for_tls_between_its_nodes() -> None:
-    wanted = as_stack({**PORTS, "stack_cluster_tls": True})
-    (fault,) = encryption.judge_nodes(running(False), wanted, "a", NODES)
+    stack = as_stack(PORTS)
+    (fault,) = encryption.judge_nodes(running(False), stack, "a", NODES, wanted=True)
     assert "runs without it" in fault.message and "./inv down && ./inv up" in fault.hint
-    assert encryption.judge_nodes(running(True), as_stack(PORTS), "a", NODES)
+    assert encryption.judge_nodes(running(True), stack, "a", NODES, wanted=False)
     for seen in (running(True), {**running(False), "listeners": []}):
-        assert encryption.judge_nodes(seen, wanted, "a", NODES) == []
-    assert encryption.judge_nodes(running(False), wanted, "a", ["a"]) == []
-    company = {**wanted, "stack_tls_source": {"ca": "/ca.crt"}}
-    assert "the stack's own CA" in encryption.judge_nodes(running(True), company, "a", NODES)[0].message
+        assert encryption.judge_nodes(seen, stack, "a", NODES, wanted=True) == []
+    company = {**stack, "stack_tls_source": {"ca": "/ca.crt"}}
+    (fault,) = encryption.judge_nodes(running(True), company, "a", NODES, wanted=True)
+    assert "the stack's own CA" in fault.message
 
 
 @pytest.mark.parametrize(
-    ("tls", "workers", "host", "is_told"),
-    [("", ["w"], "a", True), ("", ["w"], "w", False), ("", ["a"], "a", False), ("off", ["w"], "a", False)],
+    ("planned", "found", "workers", "host", "hint"),
+    [
+        ("only", {}, ["w"], "a", ""),
+        ("only", {"rabbitmq": True, "redis": True}, ["w"], "a", ""),
+        ("off", {"rabbitmq": False, "redis": False}, ["a"], "a", ""),
+        ("off", {"rabbitmq": False, "redis": False}, ["w"], "a", "stack_tls: both"),
+        # Its servers are gone, and their clients may not be.
+        ("off", {}, ["w"], "a", "stack_tls: both"),
+        # A new clone knows nothing of the last run.
+        ("only", {"rabbitmq": False}, ["w"], "a", "stack_tls: both"),
+        ("off", {"redis": True}, ["a"], "a", "stack_tls: only"),
+        ("off", {"redis": False}, ["w"], "w", ""),
+    ],
 )
-def test_several_hosts_are_told_that_they_talk_in_clear(
-    tls: str, workers: list[str], host: str, is_told: bool
+def test_without_the_variable_no_server_is_open_or_changes_its_tls(
+    planned, found, workers, host, hint
 ) -> None:
     groups = {"brokers": ["a"], "backends": ["a"], "workers": workers}
     groups |= {"all": ["a", "database", *workers], "databases": ["database"]}  # no part of the stack
-    assert bool(encryption.plain_text_notes({"stack_tls": tls}, groups, host)) is is_told
+    faults = encryption.judge_unset({"network": {"tls": found}}, {"stack_tls": planned}, groups, host)
+    assert [fault.hint.split("`")[1] for fault in faults] == ([hint] if hint else [])
 
 
 def test_containers_have_no_tls_yet() -> None:

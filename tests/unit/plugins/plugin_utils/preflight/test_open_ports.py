@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.variables import as_stack
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_ports import UNGUARDED, notes
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.open_ports import check_address, notes
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.ports import PORTS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 
@@ -39,11 +39,13 @@ CONTAINED = dict.fromkeys(LOOPBACK, "0.0.0.0")
         ({"stack_metrics": True}, LOOPBACK, ALL, []),
         ({}, ONE, ALL, [5672, 15672, 6379, 26379, 5555]),
         ({}, CLUSTER, ["workers"], []),
+        ({}, LOOPBACK | {"redis_bind": "127.0.0.1 q1"}, ALL, [6379, 26379]),
+        ({}, LOOPBACK | {"redis_bind": "127.0.0.1 ::1"}, ALL, []),
         ({"stack_tls": "only", "stack_flower_enabled": False}, ONE, ALL, []),
         ({"stack_tls": "only", "stack_metrics": True}, CLUSTER, ALL, [4369, 25672, 15691, 5555]),
         ({"stack_tls": "only"}, ONE | GUARDED, ALL, []),
         ({"stack_metrics": True}, LOOPBACK | {"rabbitmq_metrics_bind": "q1"}, ALL, [15692]),
-        ({"stack_tls": "only", "stack_cluster_tls": True}, CLUSTER, ["brokers"], [4369]),
+        ({"stack_tls": "only"}, CLUSTER | {"rabbitmq_cluster_tls": True}, ["brokers"], [4369]),
         ({"stack_tls": "both", "stack_metrics": True}, ONE, ["brokers"], [5672, 15672, 15692, 15691]),
         ({"stack_runs_on": "compose", "stack_bind": "127.0.0.1"}, CONTAINED, ALL, []),
         ({"stack_runs_on": "compose", "stack_bind": "0.0.0.0"}, CONTAINED, ["brokers"], [5672, 15672]),
@@ -52,7 +54,7 @@ CONTAINED = dict.fromkeys(LOOPBACK, "0.0.0.0")
 def test_the_open_ports_are_named(stack: dict[str, Any], roles: Any, groups: Any, ports: list[int]) -> None:
     found = notes(DEFAULTS | stack, roles, groups, "web1", 3)
     assert [int(line.split()[0]) for one in found for line in one.log] == ports
-    assert len([one for one in found if one != UNGUARDED]) == bool(ports)
+    assert len(found) == bool(ports)
 
 
 def test_all_watchers_make_one_note() -> None:
@@ -62,18 +64,19 @@ def test_all_watchers_make_one_note() -> None:
 
 
 @pytest.mark.parametrize(
-    ("stack", "roles", "is_told"),
+    ("bind", "roles", "groups", "is_own", "is_refused"),
     [
-        ({}, {"rabbitmq_anonymous_login": True}, True),
-        ({}, {"flower_metrics_login": False}, True),
-        ({}, {}, False),
-        ({"stack_ports": "open"}, {"rabbitmq_anonymous_login": True}, False),
-        ({"stack_bind": "127.0.0.1"}, {"rabbitmq_anonymous_login": True}, False),
+        ("", {"redis_bind": "q1 127.0.0.1"}, ALL, False, True),
+        ("", {"redis_bind": "q1 127.0.0.1"}, ALL, True, False),
+        ("", {"redis_bind": "q1 127.0.0.1"}, ["workers"], False, False),
+        ("", {"watch_bind": "q1"}, ["workers"], False, True),
+        ("0.0.0.0", {"redis_bind": "0.0.0.0"}, ALL, False, False),
     ],
 )
-def test_a_stack_that_keeps_its_open_ports_is_told(stack, roles, is_told):
-    found = notes(DEFAULTS | {"stack_bind": "0.0.0.0"} | stack, ONE | GUARDED | roles, ALL, "web1", 1)
-    assert (UNGUARDED in found) is is_told
+def test_a_service_cannot_listen_on_an_address_that_is_not_its_hosts(bind, roles, groups, is_own, is_refused):
+    stack = DEFAULTS | {"stack_bind": bind, "stack_address": "q1"}
+    faults = list(check_address(stack, LOOPBACK | roles, groups, "web1", is_own=is_own))
+    assert ["cannot listen on `q1`" in fault.message for fault in faults] == [True] * is_refused
 
 
 def test_the_table_has_every_port_with_its_default() -> None:

@@ -17,7 +17,7 @@ from tests.unit.shared.stack.healthy_model import SEEN, WANTED
 
 DIGEST = "code=1 variables=2"
 SETTLED = {**SEEN, "drift": [], "run": None, "standing": [], "databases": {}, "seal": {"digest": DIGEST}}
-SETTLED |= {"ahead": [0, 0], "ports": {"has_address": False}, "supervisor": "systemd"}
+SETTLED |= {"ahead": [0, 0], "network": {"has_address": False}, "supervisor": "systemd"}
 SHOP = Application(shown="/srv/shop", tree=Path("/srv/shop"))
 
 

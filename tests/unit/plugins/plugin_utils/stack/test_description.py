@@ -34,7 +34,8 @@ GIVEN: dict[str, Any] = {
     "backend_on": "web1",
     "flower_on": "web1",
     "tls": "off",
-    "encrypted": {"amqp": False, "management": False, "redis": False, "sentinel": False},
+    "encrypted": {"amqp": False, "management": False, "redis": False, "sentinel": False, "flower": False},
+    "unencrypted_cluster": False,
     "trusted": "",
     "plain_ports": [5672, 15672, 6379],
     "amqp_port": 5672,
@@ -92,6 +93,7 @@ def described(hosts: list[dict[str, Any]], **changes: Any) -> Stack:
     decisions = {**GIVEN, **{key: value for key, value in changes.items() if key in GIVEN}}
     if "encrypted" not in changes:
         decisions["encrypted"] = dict.fromkeys(GIVEN["encrypted"], decisions["tls"] != "off")
+        decisions["encrypted"]["flower"] = decisions["tls"] == "only"
     return Stack.from_data(stack_description(decisions, apps([], one, home="/opt/rabbitry"), hosts))
 
 

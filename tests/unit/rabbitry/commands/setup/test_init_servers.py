@@ -52,7 +52,11 @@ def test_further_hosts_are_workers_with_tls_and_their_own_logins(here: Machine, 
         "fd00::3": {"ansible_port": 22},
     }
     assert list(prod["children"]["backends"]["hosts"]) == ["web1"] and "firewall" in capsys.readouterr().out
-    assert [prod["vars"][name] for name in ("ansible_user", "stack_tls", "stack_bind")] == ["a", "only", "::"]
+    assert [prod["vars"].get(name) for name in ("ansible_user", "stack_tls", "stack_bind")] == [
+        "a",
+        "only",
+        None,
+    ]
 
 
 def test_all_faults_come_before_anything_is_written(here: Machine) -> None:

@@ -16,6 +16,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.rab
     drained,
     member_missing,
     partition,
+    unencrypted_cluster,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.rabbitmq_objects import (
     classic_queues,
@@ -52,6 +53,13 @@ def test_a_whole_cluster_is_no_problem() -> None:
     for name in NAMES:
         whole = seen(name, answers(NODES, HEALTHY))
         assert partition(stack(), whole) is None is member_missing(stack(), whole)
+
+
+def test_one_node_tells_of_a_cluster_without_tls_and_only_to_doctor() -> None:
+    plain, whole = replace(stack(), unencrypted_cluster=True), answers(NODES, HEALTHY)
+    assert [name for name in NAMES if unencrypted_cluster(plain, seen(name, whole))] == [NAMES[0]]
+    assert unencrypted_cluster(stack(), seen(NAMES[0], whole)) is None
+    assert unencrypted_cluster(plain, seen(NAMES[0], whole).quick()) is None
 
 
 def test_the_first_node_that_runs_tells_of_a_missing_one() -> None:
