@@ -151,8 +151,8 @@ def joining(environment: Environment) -> Iterator[None]:
     project, described = environment.project, files.read(environment.stack)
     if project and _has_only_sample(environment):
         report.note(
-            f"`{project.name}` replaces the sample application, whose services, releases and data folder will "
-            "be removed."
+            f"`{project.name}` replaces the sample application, whose services, releases and data folder "
+            "will be removed."
         )
     try:
         yield
