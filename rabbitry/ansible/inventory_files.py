@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import os
 import re
 import shlex
@@ -12,6 +13,7 @@ from typing import Any
 
 import yaml
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import group_files
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import as_text
 
 from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.errors import Fault, StackError, editing
@@ -21,6 +23,11 @@ from rabbitry.stack.variable_files import from_here
 
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 ENCRYPTED = b"$ANSIBLE_VAULT"
+# To parse a file takes a hundred times its size in memory, and a second or more for each megabyte.
+MOST_MEGABYTES = 10
+# The heading of a group in an INI inventory.
+SECTION = re.compile(r"(?m)^\[[\w.:-]+\]")
+SUFFIXES = (*group_files.SUFFIXES, ".ini")
 # Groups that every inventory has.
 ALWAYS = ("all", "ungrouped")
 # Unicode spaces and quotes that YAML takes for normal text; they come from word processors and web pages.
@@ -74,7 +81,7 @@ def files(inventory: Path) -> list[Path]:
     is_folder = inventory.is_dir()
     place = inventory if is_folder else inventory.parent
     own = sorted(inventory.glob("*")) if is_folder else [inventory]
-    text = "" if is_folder else inventory.read_bytes().decode(errors="replace")
+    text = "" if is_folder or _too_large(inventory) else user_files.text_of(inventory)
     # Only a static inventory names all its groups and hosts; a script or a plugin may return any.
     is_static = not is_folder and not os.access(inventory, os.X_OK) and "plugin:" not in text
     named = {*ALWAYS, *re.findall(r"[\w.-]+", text)}
@@ -83,21 +90,45 @@ def files(inventory: Path) -> list[Path]:
         for entry in sorted(folder.glob("*")):
             if not is_static or {entry.stem, entry.name} & named:
                 paths += [path for path in (entry, *sorted(entry.rglob("*"))) if path.is_file()]
-    return [path for path in paths if path.suffix in group_files.SUFFIXES and not path.name.startswith(".")]
+    return [
+        path
+        for path in paths
+        if path == inventory or (path.suffix in SUFFIXES and not path.name.startswith("."))
+    ]
 
 
 def faults_in(path: Path) -> list[Fault]:
-    """The faults of one file: its encoding, its YAML, its size, or values that are surely a mistake."""
-    content = path.read_bytes()
+    """The faults of one file: its size, its encoding, its YAML, or values that are surely a mistake."""
+    if fault := _too_large(path):
+        return [fault]
+    content, quoted = path.read_bytes(), shlex.quote(str(path))
     if content.startswith(ENCRYPTED):
         return []
-    try:
-        text = content.decode("utf-8-sig")
-    except UnicodeDecodeError as error:
-        return [_encoding(path, content, error)]
-    if "\0" in text:
-        return [_encoding(path, content, None)]
-    return faults_in_text(path, text)
+    text = as_text(content)
+    is_ini = path.suffix not in (".yml", ".yaml", ".json") and SECTION.search(text)
+    if b"\0" in content:
+        hint = f"(umask 077; iconv -f UTF-16 -t UTF-8 {quoted} >{quoted}.new) && mv {quoted}.new {quoted}"
+        return [Fault(f"`{path}` is not in UTF-8 but in UTF-16, which Ansible cannot read", hint)]
+    if is_ini and content.startswith(codecs.BOM_UTF8):
+        hint = f"(umask 077; tail -c +4 {quoted} >{quoted}.new) && mv {quoted}.new {quoted}"
+        return [Fault(f"`{path}` begins with a byte order mark, which Ansible cannot read in INI", hint)]
+    for number, line in enumerate(content.splitlines(), 1):
+        try:
+            line.decode()
+        except UnicodeDecodeError as error:
+            # Ansible skips such a byte only in a comment line of INI.
+            if not (is_ini and line.startswith((b"#", b";"))):
+                what = f"the byte {line[error.start]:#x} is not UTF-8; save the file as UTF-8"
+                return [_fault(path, number, len(line[: error.start].decode()) + 1, what)]
+    return [] if is_ini else faults_in_text(path, text)
+
+
+def _too_large(path: Path) -> Fault | None:
+    """The fault of a file that is too large to be read; None for any other."""
+    if (size := path.stat().st_size) <= MOST_MEGABYTES * 10**6:
+        return None
+    message = f"`{path}` has {size / 10**6:,.1f} MB, but a file of an inventory may have {MOST_MEGABYTES} MB"
+    return Fault(message, f"head -c 2000 {shlex.quote(str(path))}   # shows what it was filled with")
 
 
 def faults_in_text(path: Path, text: str) -> list[Fault]:
@@ -119,21 +150,6 @@ def faults_in_text(path: Path, text: str) -> list[Fault]:
             or _fault(path, 1, 1, f"the file must be a mapping of names to values, but begins with {kind}")
         ]
     return list(_likely_mistakes(path, root)) if root is not None else []
-
-
-def _encoding(path: Path, content: bytes, error: UnicodeDecodeError | None) -> Fault:
-    """The fault of a file that is not in UTF-8, the only encoding that Ansible reads."""
-    name = "UTF-16" if b"\0" in content or content[:2] in (b"\xff\xfe", b"\xfe\xff") else "WINDOWS-1252"
-    where = ""
-    if error and name != "UTF-16":
-        before = content[: error.start].decode()
-        line, column = before.count("\n") + 1, len(before) - before.rfind("\n")
-        there = content[error.start : error.start + 1]
-        shown = there.decode("cp1252", errors="replace")
-        where = f": line {line}, column {column} has the byte 0x{there.hex()}, `{shown}` in Windows-1252"
-    quoted = shlex.quote(str(path))
-    hint = f"(umask 077; iconv -f {name} -t UTF-8 {quoted} >{quoted}.new) && mv {quoted}.new {quoted}"
-    return Fault(f"`{path}` is not in UTF-8{where or f' but in {name}'}", hint)
 
 
 def _misplaced(path: Path, text: str) -> Fault | None:

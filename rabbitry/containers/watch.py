@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import os
-import time
-from collections.abc import Mapping
+from collections.abc import Iterable
 from pathlib import Path
 
 import yaml
@@ -12,16 +10,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases im
 
 from rabbitry import report
 from rabbitry.containers import docker
+from rabbitry.controller import file_changes
 from rabbitry.stack.environment import Environment
 
-PAUSE = 0.5
 # Files and folders that editors and tools write beside the code.
 IGNORED = {".git", "__pycache__", ".venv", "venv", ".mypy_cache", ".ruff_cache", ".pytest_cache"}
 SUFFIXES = (".pyc", ".swp", "~", ".tmp")
 # The end of the volume with which the action `containment` mounts an application's source.
 MOUNTED = "/current:ro"
-
-FileStates = dict[Path, tuple[int, int]]
 
 
 def restart_on_change(environment: Environment) -> None:
@@ -29,17 +25,20 @@ def restart_on_change(environment: Environment) -> None:
     watched = sources(environment)
     for path, services in watched.items():
         report.line(f"watching {path} for {', '.join(services)}; Ctrl-C stops watching, not the stack")
-    before = {path: file_states(path) for path in watched}
-    while True:
-        time.sleep(PAUSE)
-        for path, services in watched.items():
-            now = file_states(path)
-            if changed := changed_files(before[path], now):
-                files = some((str(file.relative_to(path)) for file in changed), 1)
-                report.line(f"{files}: restarting {', '.join(services)}")
+    for changes in file_changes.below(*(path.resolve() for path in watched)):
+        for folder, services in watched.items():
+            if changed := code_among((path for path, _ in changes), folder.resolve()):
+                report.line(f"{some(changed, 1)}: restarting {', '.join(services)}")
                 for service in services:
                     docker.restart(environment, service)
-                before[path] = now
+
+
+def code_among(paths: Iterable[Path], folder: Path) -> list[str]:
+    """The names of those `paths` that are files of `folder`, or were, and that no tool has written."""
+    names = {path.relative_to(folder) for path in paths if path.is_relative_to(folder) and not path.is_dir()}
+    return sorted(
+        str(one) for one in names if IGNORED.isdisjoint(one.parts) and not one.name.endswith(SUFFIXES)
+    )
 
 
 def sources(environment: Environment) -> dict[Path, list[str]]:
@@ -52,23 +51,3 @@ def sources(environment: Environment) -> dict[Path, list[str]]:
             if mount.endswith(MOUNTED) and "profiles" not in service:
                 directories.setdefault(Path(mount.split(":")[0]), []).append(name)
     return directories
-
-
-def file_states(root: Path) -> FileStates:
-    """Return the modification time and size of each file below `root`, for noticing changes."""
-    files: FileStates = {}
-    # Path.walk needs Python 3.12.
-    for folder, folders, names in os.walk(root):
-        folders[:] = [name for name in folders if name not in IGNORED]
-        for path in (Path(folder, name) for name in names if not name.endswith(SUFFIXES)):
-            try:
-                status = path.stat()
-            except OSError:  # the file was removed
-                continue
-            files[path] = status.st_mtime_ns, status.st_size
-    return files
-
-
-def changed_files(before: Mapping[Path, tuple[int, int]], now: Mapping[Path, tuple[int, int]]) -> list[Path]:
-    """The files that were added, removed or changed."""
-    return sorted(path for path in before.keys() | now.keys() if before.get(path) != now.get(path))

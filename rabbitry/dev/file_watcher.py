@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
-from rabbitry.controller import programs
+from rabbitry.controller import file_changes, programs
 
 # Code and settings. Other files may be the application's own output, whose change must restart nothing.
 SOURCE = re.compile(
@@ -14,8 +14,6 @@ SOURCE = re.compile(
     r"|templates/(?:.*/)?[^/.#][^/]*\.(?:html?|txt|xml|md))$"
 )
 PASSED_OVER = re.compile(r"(?:^|/)(?:\.(?!envs?/)[^/]+|__pycache__|node_modules|site-packages)/")
-# Milliseconds after which `watch` yields without a change.
-TICK = 200
 # Runs in the project's Python, whose syntax may be newer than that of Rabbitry's.
 COMPILE = """\
 import sys, traceback, warnings
@@ -36,35 +34,16 @@ def is_source(name: str) -> bool:
 
 
 def watch(folder: Path) -> Iterator[list[Path]]:
-    """Watch a folder, and yield the source files that were saved, or [] after TICK milliseconds without a
+    """Watch a folder, and yield the source files that were saved, or [] after a moment without a
     change. Watching begins at the first `next`.
     """
-    import watchfiles
-
     real = folder.resolve()
-
-    def watched(*, polls: bool | None) -> Iterator[list[Path]]:
-        for changes in watchfiles.watch(
-            real,
-            watch_filter=None,
-            rust_timeout=TICK,
-            yield_on_timeout=True,
-            force_polling=polls,
-            ignore_permission_denied=True,
-        ):
-            paths = {Path(path) for _, path in changes}
-            # Of a package that was renamed or moved here, only the folder is reported.
-            moved = (
-                Path(path, "__init__.py") for change, path in changes if change == watchfiles.Change.added
-            )
-            names = {str(path.relative_to(real)) for path in (*paths, *filter(Path.exists, moved))}
-            yield [folder / name for name in sorted(names) if is_source(name)]
-
-    try:
-        yield from watched(polls=None)
-    except OSError:
-        # Linux limits the folders that a user may watch, and a project may have more.
-        yield from watched(polls=True)
+    for changed in file_changes.below(real):
+        # Of a package that was renamed or moved here, only the folder is reported.
+        moved = (path / "__init__.py" for path, is_new in changed if is_new)
+        paths = (*(path for path, _ in changed), *filter(Path.exists, moved))
+        names = {str(path.relative_to(real)) for path in paths}
+        yield [folder / name for name in sorted(names) if is_source(name)]
 
 
 def syntax_errors(python: str, folder: Path, saved: Iterable[Path]) -> str:

@@ -81,7 +81,7 @@ def named_in(folder: str) -> set[Part]:
         return set()
     files = SourceFiles.below(Path(folder))
     names = (name for name in files.names if name.suffix == ".py" or name.name.startswith(".env"))
-    texts = (files.decoded(name) or files.text(name).decode(errors="replace") for name in names)
+    texts = (files.decoded(name) for name in names)
     return {
         database("".join(numbers))
         for text in texts

@@ -10,8 +10,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import as_text
 
 from rabbitry.errors import StackError
 
@@ -25,20 +24,19 @@ def is_encrypted(path: Path) -> bool:
 
 def text_to_rewrite(path: Path, addition: str) -> str:
     """Return the whole text of a file, or "" if there is no such file; raise StackError if writing that text
-    back would lose something. It may be in UTF-8, UTF-16 or Windows-1252; Ansible needs it back in UTF-8.
-    `addition` says what the command wants to write, for the message.
+    back would lose something. It may be in UTF-8, or in UTF-16 with a byte order mark; Ansible needs it back
+    in UTF-8. `addition` says what the command wants to write, for the message.
     """
     refusal, quoted = f"`{path}` stays as it is, without {addition}", shlex.quote(str(path))
     if is_encrypted(path):
         decrypt = shlex.join([str(Path(sys.executable).with_name("ansible-vault")), "decrypt"])
         raise StackError(f"{refusal}: it is encrypted", f"{decrypt} {quoted}   # and encrypt it afterwards")
-    content = _content(path)
-    with suppress(ProjectError):
-        text = decoded(content, str(path))
-        # The mark of a byte that has no character.
-        if text.count("\ufffd") == content.count("\ufffd".encode()):
-            return text
-    raise StackError(f"{refusal}: its encoding is not known", f"$EDITOR {quoted}   # save it as UTF-8")
+    text = as_text(content := _content(path))
+    # Without a byte order mark, any encoding but UTF-8 would be a guess.
+    saved = (text.encode(), *(f"\ufeff{text}".encode(name) for name in ("utf-8", "utf-16-le", "utf-16-be")))
+    if content not in saved:
+        raise StackError(f"{refusal}: it is not in UTF-8", f"$EDITOR {quoted}   # save it as UTF-8")
+    return text
 
 
 def write(path: Path, content: bytes) -> None:
@@ -55,9 +53,9 @@ def write(path: Path, content: bytes) -> None:
 
 
 def text_of(path: Path) -> str:
-    """The text of a file in any encoding that `text_to_rewrite` knows; "" if it has none that can be read."""
-    with suppress(OSError, ProjectError):
-        return decoded(path.read_bytes(), str(path))
+    """The text of a file, only for reading; "" if the file cannot be read."""
+    with suppress(OSError):
+        return as_text(path.read_bytes())
     return ""
 
 

@@ -33,6 +33,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     # They come with Ansible: they know what a package's requirement means, make certificates, and read YAML.
     "plugins/plugin_utils/": (*PURE, "packaging", "cryptography", "yaml"),
     "plugins/plugin_utils/inventory/variable_files.py": (*PURE, "ansible"),
+    "plugins/plugin_utils/source/text.py": (*PURE, "tomli"),
     "plugins/plugin_utils/dry_state.py": (*PURE, "ansible"),
     "plugins/plugin_utils/plan/gather.py": (*PURE, "ansible"),
     "plugins/lookup/": (*PURE, "ansible"),
@@ -60,6 +61,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         f"{COLLECTION}.plugins.plugin_utils.inventory.open_variables",
         "dotenv",
         "packaging",
+        "tomli",
         "tree_sitter",
         "tree_sitter_bash",
         "yaml",
@@ -69,10 +71,10 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         *SHARED,
         f"{COLLECTION}.plugins.plugin_utils.source",
         "dotenv",
-        "watchfiles",
     ),
     # It builds an environment from the locks that `up` uses.
     "rabbitry/dev/packages.py": ("rabbitry", *PURE),
+    "rabbitry/controller/file_changes.py": ("rabbitry", "watchfiles"),
     # The application's Python imports them.
     "rabbitry/injected/": ("celery", "rabbitry_call"),
     # The settings' files and the manual's tables of ports and of variables are made from the schema.

@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 
 from ...module_utils.releases.archive import Entry
+from .text import as_text
 
 SERVERS = "postg|pgsql|psql|mysql|maria|mssql|sqlserver|oracle|mongo|cockroach|clickhouse"
 # A URL, also with a driver or as Celery's result backend, or the keywords of libpq and ODBC.
@@ -22,7 +23,7 @@ LINE = re.compile(r"""(?m)^[ \t]*(?:export +)?(\w+)[ \t]*=[ \t]*["']?([^\r\n"'#]
 
 def variables(content: bytes) -> dict[str, str]:
     """The variables of a `.env`, each with the beginning of its value."""
-    return dict(LINE.findall(content.replace(b"\0", b"").decode(errors="ignore").removeprefix("\ufeff")))
+    return dict(LINE.findall(as_text(content)))
 
 
 def sent(entries: Iterable[Entry]) -> Iterator[tuple[str, dict[str, str]]]:

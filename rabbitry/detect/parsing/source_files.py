@@ -9,7 +9,6 @@ import os
 import platform
 import re
 import shlex
-import tomllib
 import warnings
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -17,8 +16,9 @@ from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+import tomli
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.error import ProjectError
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded, parsed_toml
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import decoded
 
 from rabbitry.errors import StackError
 
@@ -143,8 +143,8 @@ class SourceFiles:
         """The parsed TOML file `name`; {} if it is missing or invalid, which `unreadable` records."""
         if name not in self._tables:
             try:
-                self._tables[name] = parsed_toml(self.decoded(name))
-            except (tomllib.TOMLDecodeError, RecursionError) as error:
+                self._tables[name] = tomli.loads(self.decoded(name))
+            except (tomli.TOMLDecodeError, RecursionError) as error:
                 self.unreadable[name] = f"it is not valid TOML: {error}"
                 self._tables[name] = {}
         return self._tables[name]

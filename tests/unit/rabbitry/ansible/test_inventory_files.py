@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import os
+import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -48,7 +51,7 @@ def test_what_ansible_reads_as_it_is_meant_is_taken(environment: Environment, co
         ("a: 1\n\u00a0\u00a0stack_user: x\n".encode(), ", line 2, column 1: a no-break space"),
         ("stack_user: x\u00a0\n".encode(), ", line 1, column 13: a no-break space is part of the text"),
         ("a: 1\nstack_user: “x”\n".encode(), ", line 2, column 13: `“`, a left double quotation mark, is"),
-        (TEXT.encode("cp1252"), "UTF-8: line 2, column 14 has the byte 0xfc, `ü` in Windows-1252"),
+        (TEXT.encode("cp1252"), ", line 2, column 14: the byte 0xfc is not UTF-8"),
         (TEXT.encode("utf-16"), " is not in UTF-8 but in UTF-16"),
         (TEXT.encode("utf-16-be"), " is not in UTF-8 but in UTF-16"),
         (b'a: 1\nb: "c\nd: e\n', ", line 2, column 4: while scanning a quoted scalar, found unexpected end"),
@@ -82,6 +85,39 @@ def test_all_files_that_count_are_named_at_once_and_no_others(environment: Envir
     assert [fault.message.split("`")[1] for fault in refused.value.faults] == [
         str(beside(environment, name)) for name in names
     ]
+
+
+INI = "[brokers]\r\n# müller\r\nweb1\r\n"
+
+
+@pytest.mark.parametrize("name", ["hosts.ini", "hosts", "hosts.txt"])
+@pytest.mark.parametrize(("encoding", "cause"), [("utf-8-sig", "byte order mark"), ("utf-16", "UTF-16")])
+@pytest.mark.programs("iconv", "tail")
+def test_an_ini_inventory_from_windows_is_named_and_its_hint_mends_it(environment, name, encoding, cause):
+    (path := beside(environment, name)).write_bytes(INI.encode(encoding))
+    with pytest.raises(StackError, match=cause) as refused:
+        check_files(replace(environment, inventory=path))
+    subprocess.run(["sh", "-c", refused.value.hint], check=True)
+    assert path.read_bytes() == INI.encode()
+
+
+def test_another_code_page_is_taken_in_a_comment_line_of_ini_alone(environment: Environment) -> None:
+    (path := beside(environment, "hosts")).write_bytes(INI.encode("cp1252"))
+    check_files(replace(environment, inventory=path))
+    path.write_bytes(INI.replace("# ", "").encode("cp1252"))
+    with pytest.raises(StackError, match="line 2, column 2: the byte 0xfc"):
+        check_files(replace(environment, inventory=path))
+
+
+@pytest.mark.parametrize("name", ["local.yml", "group_vars/local.yml"])
+def test_a_large_file_is_refused_unread(environment: Environment, name: str, monkeypatch) -> None:
+    (path := beside(environment, name)).write_bytes(b"#" * 10**7)
+    check_files(environment)
+    os.truncate(path, 10**8)
+    read = Path.read_bytes
+    monkeypatch.setattr(Path, "read_bytes", lambda one: pytest.fail("read") if one == path else read(one))
+    with pytest.raises(StackError, match=r"local\.yml` has 100\.0 MB"):
+        check_files(environment)
 
 
 def multiplying(levels: int, value: str = "x") -> str:

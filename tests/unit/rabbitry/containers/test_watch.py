@@ -2,41 +2,43 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 import yaml
 
-from rabbitry.containers.watch import changed_files, file_states, sources
+from rabbitry.containers.watch import code_among, restart_on_change, sources
+from rabbitry.controller import file_changes
 from rabbitry.stack.environment import Environment
+from tests.support.wait import wait_until
 
 
-@pytest.fixture
-def code(tmp_path: Path) -> Path:
-    (tmp_path / "app/__pycache__").mkdir(parents=True)
-    (tmp_path / "app/tasks.py").write_text("one", encoding="utf-8")
-    return tmp_path
+@pytest.mark.parametrize("name", ["__pycache__/tasks.cpython-313.pyc", ".tasks.py.swp", "tasks.py~", "."])
+def test_what_tools_write_is_not_code(tmp_path: Path, name: str) -> None:
+    paths = [tmp_path / name, tmp_path / "app/gone.py", tmp_path.with_name("other.py")]
+    assert code_among(paths, tmp_path) == ["app/gone.py"]
 
 
-def test_nothing_differs_without_a_change(code: Path) -> None:
-    assert changed_files(file_states(code), file_states(code)) == []
+def test_a_save_restarts_the_services_of_its_folder(tmp_path: Path, monkeypatch, capsys) -> None:
+    folders = {tmp_path / "mail": ["mail-worker"], tmp_path / "shop": ["shop-worker"]}
+    for folder in folders:
+        folder.mkdir()
+    changes, restart = file_changes.below, Mock(side_effect=KeyboardInterrupt)
 
+    def with_a_save(*watched):
+        found = changes(*watched)
+        yield next(found)
+        (tmp_path / "shop/tasks.py").touch()
+        yield wait_until(lambda: next(found), 30)
 
-def test_new_changed_and_missing_files_are_seen(code: Path) -> None:
-    before = file_states(code)
-    os.utime(code / "app/tasks.py", ns=(1, 1))
-    (code / "app/new.py").touch()
-    assert changed_files(before, file_states(code)) == [code / "app/new.py", code / "app/tasks.py"]
-    (code / "app/new.py").unlink()
-    assert code / "app/new.py" not in file_states(code)
-
-
-@pytest.mark.parametrize("name", ["__pycache__/tasks.cpython-313.pyc", ".tasks.py.swp", "tasks.py~"])
-def test_what_tools_write_is_not_code(code: Path, name: str) -> None:
-    before = file_states(code)
-    (code / "app" / name).touch()
-    assert changed_files(before, file_states(code)) == []
+    monkeypatch.setattr(file_changes, "below", with_a_save)
+    monkeypatch.setattr("rabbitry.containers.watch.sources", lambda _: folders)
+    monkeypatch.setattr("rabbitry.containers.docker.restart", restart)
+    with pytest.raises(KeyboardInterrupt):
+        restart_on_change(None)
+    restart.assert_called_once_with(None, "shop-worker")
+    assert "tasks.py: restarting shop-worker" in capsys.readouterr().out
 
 
 def test_the_mounted_code_and_who_runs_it_stand_in_programs(tmp_path: Path) -> None:

@@ -57,7 +57,7 @@ def test_a_file_works_however_it_was_saved(tmp_path, file, encoding, end):
     [
         ("compose.yml", "services: [\n", "it is not valid YAML in line 2"),
         ("pyproject.toml", "```toml\n", "it is not valid TOML"),
-        ("Procfile", "a\0b\0", "it is not a text file"),
+        ("Procfile", "PK\x03\x04\0\0", "it is not a text file"),
         ("Procfile", "celery -A jobs worker", "line 1 is not like"),
         ("Dockerfile", "hello", "it has no line `FROM`"),
         ("jobs/__init__.py", "import celery (", "Python 3"),

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from rabbitry.dev import file_watcher
+from rabbitry.errors import StackError
 from tests.support.wait import wait_until
 
 
@@ -45,6 +47,13 @@ def test_a_save_is_seen_behind_a_link_and_below_a_hidden_folder(tmp_path: Path) 
     (folder / "tasks.py").write_text("")
     assert wait_until(lambda: next(watched), 30) == [folder / "tasks.py"]
     watched.close()
+
+
+def test_the_limit_of_watched_folders_is_named_with_a_way_around_it(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr("watchfiles.watch", Mock(side_effect=OSError("OS file watch limit reached")))
+    with pytest.raises(StackError, match="watch limit") as refused:
+        next(file_watcher.watch(tmp_path))
+    assert "WATCHFILES_FORCE_POLLING=1" in refused.value.hint
 
 
 def test_a_syntax_error_has_file_and_line(tmp_path: Path) -> None:

@@ -20,17 +20,21 @@ TEXT = "celery\r\nhumanize==4.12.1  # schön\r\n"
         codecs.BOM_UTF16_LE + TEXT.encode("utf-16-le"),
         codecs.BOM_UTF16_BE + TEXT.encode("utf-16-be"),
         TEXT.encode("utf-32"),
-        TEXT.encode("cp1252"),
+        TEXT.encode("utf-16-le"),
     ],
 )
-def test_a_text_is_read_by_its_mark_and_else_as_it_can_be(content: bytes) -> None:
+def test_a_text_is_read_in_each_form_of_unicode(content: bytes) -> None:
     assert decoded(content, "requirements.txt") == TEXT
 
 
-@pytest.mark.parametrize("content", [codecs.BOM_UTF16_LE + b"a", TEXT.encode("utf-16-le"), b"PK\x03\x04\0\0"])
-def test_what_is_no_text_is_named(content: bytes) -> None:
+def test_an_accent_of_another_code_page_spoils_only_its_comment() -> None:
+    assert decoded(TEXT.encode("cp1252"), "requirements.txt") == TEXT.replace("ö", "\ufffd")
+    assert tables("a = 1  # schön\r\n".encode("cp1252"), "pyproject.toml") == {"a": 1}
+
+
+def test_what_is_no_text_is_named() -> None:
     with pytest.raises(ProjectError, match=r"`requirements\.txt`"):
-        decoded(content, "requirements.txt")
+        decoded(b"PK\x03\x04\0\0", "requirements.txt")
 
 
 @pytest.mark.parametrize(

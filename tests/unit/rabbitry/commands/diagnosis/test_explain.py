@@ -99,12 +99,11 @@ SAID = "Fehler: für später\nx: [Errno 111] Connection refused “so”\n"
     [
         (SAID.encode(), SAID),
         (SAID.encode("utf-8-sig"), SAID),
-        (SAID.encode("cp1252"), SAID),
         (SAID.encode("utf-16"), SAID),
         (b"\xfe\xff" + SAID.encode("utf-16-be"), SAID),
         (SAID.encode("utf-16-le"), SAID),
         (SAID.encode("utf-16-be"), SAID),
-        ("für\n".encode() + "für".encode("cp1252"), "für\nfür"),
+        ("für\n".encode() + "für".encode("cp1252"), "für\nf\ufffdr"),
         (b"\x81 nobody's\r\n", "\ufffd nobody's"),
         (b"", ""),
     ],

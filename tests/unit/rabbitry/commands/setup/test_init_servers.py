@@ -178,7 +178,7 @@ def test_encrypted_settings_stay_and_the_environment_is_written(here: Machine, c
     assert (shop / SETTINGS).read_bytes() == ENCRYPTED and "encrypted" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "latin-1"])
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
 def test_settings_in_another_encoding_are_completed_as_clean_ones(here: Machine, encoding: str) -> None:
     shop = with_settings(here, "stack_app_module: jos\xe9\r\n".encode(encoding))
     here.init(shop)
@@ -187,7 +187,7 @@ def test_settings_in_another_encoding_are_completed_as_clean_ones(here: Machine,
     assert "stack_app_source" in yaml.safe_load(text)
 
 
-@pytest.mark.parametrize("content", [ENCRYPTED, "stack_user: ann\n".encode("utf-16-le"), b"# \x81\n"])
+@pytest.mark.parametrize("content", [ENCRYPTED, "stack_user: ann\n".encode("utf-16-le"), b"# jos\xe9\n"])
 def test_settings_that_cannot_be_read_are_not_written(here: Machine, content: bytes) -> None:
     shop = with_settings(here, content)
     with pytest.raises(StackError, match="stays as it is"):
