@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 def site() -> Iterator[ssh.Site]:
     with ssh.site("testing", BROKERS, label="newest") as site:
         site.write("inventory/trio.yml", inventory(BROKERS, BROKERS[1:]))
-        site.write(f"inventory/{VARIABLES}", "{}")
+        site.write(f"inventory/{VARIABLES}", "stack_tls: off\n")
         yield site
 
 
