@@ -17,7 +17,6 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.reads import Read
 
 from rabbitry.ansible.inventory import source_files, variables
 from rabbitry.ansible.inventory_files import LOADER
-from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.stack.abilities import runs_on
 from rabbitry.stack.environment import Environment
 
@@ -105,10 +104,9 @@ def _state_of(
 
 def _without(text: str, unused: Collection[str]) -> str:
     """A file of variables without those that are `unused`. Any other text, such as a vault, stays whole."""
-    with suppress(yaml.YAMLError, UnicodeError):
-        if not first_excess(text, LOADER):
-            root = yaml.compose(text, Loader=LOADER)
-            if root is None or isinstance(root, yaml.MappingNode):
-                kept = (pair for pair in (root.value if root else ()) if str(pair[0].value) not in unused)
-                return "".join(yaml.serialize(key) + yaml.serialize(value) for key, value in kept)
+    with suppress(yaml.YAMLError, UnicodeError, RecursionError):
+        root = yaml.compose(text, Loader=LOADER)
+        if root is None or isinstance(root, yaml.MappingNode):
+            kept = (pair for pair in (root.value if root else ()) if str(pair[0].value) not in unused)
+            return "".join(yaml.serialize(key) + yaml.serialize(value) for key, value in kept)
     return text

@@ -15,7 +15,6 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import group_files
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.text import as_text
 
-from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.errors import Fault, StackError, editing
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
@@ -133,8 +132,6 @@ def _too_large(path: Path) -> Fault | None:
 
 def faults_in_text(path: Path, text: str) -> list[Fault]:
     """The faults of the file `path` that do not depend on how its `text` is encoded."""
-    if excess := first_excess(text, LOADER):
-        return [_fault(path, *excess)]
     if path.suffix not in (".yml", ".yaml"):
         return []
     try:
@@ -149,7 +146,10 @@ def faults_in_text(path: Path, text: str) -> list[Fault]:
             _misplaced(path, text)
             or _fault(path, 1, 1, f"the file must be a mapping of names to values, but begins with {kind}")
         ]
-    return list(_likely_mistakes(path, root)) if root is not None else []
+    try:
+        return list(_likely_mistakes(path, root)) if root is not None else []
+    except RecursionError:
+        return [_fault(path, 1, 1, "values are nested too deeply, or an alias refers to itself")]
 
 
 def _misplaced(path: Path, text: str) -> Fault | None:

@@ -12,7 +12,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.messages import mas
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
-from rabbitry.ansible.yaml_limits import first_excess
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
 from rabbitry.installation import LINK
@@ -108,10 +107,10 @@ def _parsed(path: Path) -> tuple[str, yaml.Node | None]:
         text = user_files.text_to_rewrite(path, "")
         # YAML knows more line breaks than editors do.
         text = re.sub(r"[\x85\u2028\u2029]", " ", re.sub(r"\r\n?", "\n", text)) + "\n"
-        return (
-            ("", None) if first_excess(text, yaml.SafeLoader) else (text, yaml.compose(text, yaml.SafeLoader))
-        )
-    except (StackError, ValueError, yaml.YAMLError):
+        root = yaml.compose(text, yaml.SafeLoader)
+        list(_secret_lines(root, ""))  # raises RecursionError for an alias that refers to itself
+        return text, root
+    except (StackError, ValueError, yaml.YAMLError, RecursionError):
         return "", None
 
 

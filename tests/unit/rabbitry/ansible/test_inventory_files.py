@@ -120,46 +120,8 @@ def test_a_large_file_is_refused_unread(environment: Environment, name: str, mon
         check_files(environment)
 
 
-def multiplying(levels: int, value: str = "x") -> str:
-    """Each line has ten times the values of the one before."""
-    lines = [f"a{n}: &a{n} [{', '.join([f'*a{n - 1}'] * 10)}]" for n in range(1, levels + 1)]
-    return "\n".join([f"a0: &a0 {value}", *lines])
-
-
-@pytest.mark.parametrize(
-    ("name", "text", "message"),
-    [
-        ("local.yml", "a: &a [*a]", "line 1, column 8: the alias `*a` refers to itself"),
-        (
-            "local.yml",
-            "a: " + "[" * 500 + "]" * 500,
-            "line 1, column 53: values are nested more than 50 deep",
-        ),
-        ("local.yml", "a: " + "[" * 200_000, "more than 50 deep"),
-        ("local.json", '{"a": ' * 2000 + "1" + "}" * 2000, "more than 50 deep"),
-        ("local", "a: &a {b: *a}", "refers to itself"),
-        (
-            "local.yml",
-            "a0: &a0 x\n" + "".join(f"a{n + 1}: &a{n + 1} [*a{n}]\n" for n in range(99)),
-            "50 deep",
-        ),
-        ("local.yml", multiplying(9), "line 7, column 45: aliases add more than 1,000,000 values"),
-        ("local.yml", multiplying(4, "x" * 100_000), "more than 1,000,000 values"),
-    ],
-    ids=lambda value: value[:20],
-)
-def test_values_that_nest_or_multiply_are_refused(
-    environment: Environment, name: str, text: str, message: str
-) -> None:
-    beside(environment, f"group_vars/{name}").write_text(text)
-    with pytest.raises(StackError) as caught:
-        check_files(environment)
-    assert message in caught.value.message and name in caught.value.hint
-
-
-@pytest.mark.parametrize(
-    "text", [multiplying(5), "a: " + "[" * 49 + "]" * 49, "a: &a {b: 1}\nc: {<<: *a}"], ids=len
-)
-def test_values_within_the_limits_are_taken(environment: Environment, text: str) -> None:
+@pytest.mark.parametrize("text", ["a: &a [*a]", "a: " + "[" * 5000 + "]" * 5000], ids=len)
+def test_values_that_nest_without_end_are_refused(environment: Environment, text: str) -> None:
     beside(environment).write_text(text)
-    check_files(environment)
+    with pytest.raises(StackError, match=r"local\.yml`, line 1.*nest"):
+        check_files(environment)

@@ -91,7 +91,7 @@ def test_a_line_without_a_secret_is_not(tmp_path, line):
         f"{SOURCE}A: 1\n---\nB: hush\n".encode(),
         f"{SOURCE}A: 1\n".encode() + b"# \x81\n",
         f"{SOURCE}DB_PASSWORD: hush\n".replace("\n", "\r\n").encode("utf-16"),
-        f"{SOURCE}A: {'[' * 100}{']' * 100}\n".encode(),
+        f"{SOURCE}A: {'[' * 2000}{']' * 2000}\n".encode(),
         f"{SOURCE}A: &a [*a]\n".encode(),
     ],
     ids=["error", "two documents", "encoding", "utf-16", "deep", "alias"],
