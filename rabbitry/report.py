@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import getpass
 import io
 import json
@@ -10,7 +9,6 @@ import os
 import shutil
 import sys
 import time
-import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
@@ -84,23 +82,10 @@ def completed(text: str) -> str:
 
 
 def spare_terminal() -> None:
-    """Print an ASCII replacement for characters that the terminal's encoding lacks, instead of failing."""
-    codecs.register_error("ascii_replacement", _ascii_replacement)
+    """Print `?` for characters that the terminal's encoding lacks, instead of failing."""
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, io.TextIOWrapper):
-            stream.reconfigure(errors="ascii_replacement")
-
-
-def _ascii_replacement(error: UnicodeError) -> tuple[str, int]:
-    if not isinstance(error, UnicodeEncodeError):
-        raise error
-    missing = error.object[error.start : error.end]
-    # This turns `…` into three dots and `é` into e.
-    texts = [
-        unicodedata.normalize("NFKD", character).encode("ascii", "ignore").decode() or "?"
-        for character in missing
-    ]
-    return "".join(texts), error.end
+            stream.reconfigure(errors="replace")
 
 
 def line(text: str = "") -> None:

@@ -168,7 +168,7 @@ def test_the_summary_tells_where_and_how_to_see_passwords(capsys: Capture, tmp_p
 
 @pytest.mark.parametrize(
     ("encoding", "printed"),
-    [("ascii", 'e... 20 ? "?"'), ("latin-1", 'é... 20 ? "?"'), ("utf-8", 'é… 20\u00a0→ "漢"')],
+    [("ascii", '?? 20?? "?"'), ("latin-1", 'é? 20\u00a0? "?"'), ("utf-8", 'é… 20\u00a0→ "漢"')],
 )
 def test_characters_that_the_terminal_lacks_are_replaced(
     monkeypatch: pytest.MonkeyPatch, encoding: str, printed: str
