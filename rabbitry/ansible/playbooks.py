@@ -10,7 +10,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import waiting_note
 from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
 
 from rabbitry.ansible import host_lock, logins, process, run_log, ssh_access, ssh_login
@@ -170,7 +170,7 @@ def _play(
             for host, text in waiting.items():
                 listen(Waiting(host, text))
         # A stack in containers has no lock.
-        elif text := current_run.awaited(environment.state / "compose" / NOTE):
+        elif text := current_run.awaited(waiting_note(environment.state)):
             listen(Waiting("containers", text))
 
     opened = run_log.reading if request.check or playbook == GUARD else run_log.new

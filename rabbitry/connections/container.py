@@ -4,12 +4,11 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
-from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import handover
-from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import waiting_note
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
 from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
@@ -63,27 +62,25 @@ class Container(Local):
     def _restart_worker(self, name: str, *, only_wait: bool) -> list[Fault]:
         own, notes = [str(one.name) for one in self._containers([name]).values()], []
         if not only_wait:
-            notes += [note for one in own for note in handover.finish(one, self._note())]
+            notes += [
+                note for one in own for note in handover.finish(one, waiting_note(self.environment.state))
+            ]
             self.restart(name)
         docker.wait_until_healthy(self.environment, name)
-        notes += [note for one in own for note in handover.remove_temporary(one, self._note())]
+        notes += [
+            note
+            for one in own
+            for note in handover.remove_temporary(one, waiting_note(self.environment.state))
+        ]
         return [Fault(note["message"], note["hint"]) for note in notes]
 
     def _finish_tasks(self, name: str, *, stops: bool) -> list[dict[str, str]]:
         found = self._containers([name]).get(name)
-        if not (drain := found and handover.drain_of(found.name, self._note())):
-            return []
-        killed = drain.shut_down() if stops else None
-        if not stops:
-            drain.await_present_tasks()
-        drain.remote.end()
-        return [killed.fault()] if killed else []
-
-    def _note(self) -> Path:
-        return self.environment.state / "compose" / NOTE
+        drain = found and handover.drain_of(found.name, waiting_note(self.environment.state))
+        return drain.finish_tasks(stops=stops) if drain else []
 
     def _awaited(self) -> str:
-        return current_run.awaited(self._note())
+        return current_run.awaited(waiting_note(self.environment.state))
 
     def switch(self, names: Sequence[str], state: str) -> None:
         if state != "started":

@@ -7,6 +7,7 @@ import json
 import subprocess
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from ..host import programs
@@ -24,6 +25,11 @@ NOTE = "waiting"
 
 class DockerError(HintedError):
     """A `docker` command failed; `hint` is a command to paste, `log` are the last lines of its output."""
+
+
+def waiting_note(state: Path) -> Path:
+    """The file NOTE of the environment with this state folder."""
+    return state / "compose" / NOTE
 
 
 def inspect_listed(*listing: str, seconds: float = SHORT, tries: int = TRIES) -> list[dict[str, Any]]:

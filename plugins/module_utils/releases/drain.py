@@ -124,6 +124,22 @@ class Drain:
                 self._tell(known)
         return None
 
+    def finish_tasks(
+        self, *, stops: bool, stopped: Callable[[], object] = lambda: None
+    ) -> list[dict[str, str]]:
+        """Wait for the worker's tasks while it takes others; with `stops`, shut it down and call `stopped`.
+
+        Returns a warning if it had to be killed.
+        """
+        killed = None
+        if stops:
+            killed = self.shut_down()
+            stopped()
+        else:
+            self.await_present_tasks()
+        self.remote.end()
+        return [killed.fault()] if killed else []
+
     def await_present_tasks(self) -> None:
         """Wait for the tasks that the worker runs now, while it goes on taking others."""
         left = self.remote.recorded(self.service) or []

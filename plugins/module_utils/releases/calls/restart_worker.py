@@ -37,21 +37,12 @@ def restart_worker(name: str, only_wait: bool = False) -> Restarted:
 
 
 def finish_tasks(name: str, stops: bool) -> list[dict[str, str]]:
-    """Wait for a worker's tasks while it takes others; with `stops`, stop it after all of its tasks.
-
-    Returns a warning if it had to be killed.
-    """
+    """Do `Drain.finish_tasks` for the worker service `name`, if it runs."""
     service, handover = _handover(name)
     if not (state := handover.state(service)).running:
         return []
-    drain, killed = handover.drain_of(service, state.pid), None
-    if stops:
-        killed = drain.shut_down()
-        handover.control.stop([service])
-    else:
-        drain.await_present_tasks()
-    handover.remote.end()
-    return [killed.fault()] if killed else []
+    drain = handover.drain_of(service, state.pid)
+    return drain.finish_tasks(stops=stops, stopped=lambda: handover.control.stop([service]))
 
 
 def _handover(name: str) -> tuple[Service, Handover]:
