@@ -174,13 +174,6 @@ options:
         default: []
 """
 
-EXAMPLES = r"""
-- name: Collect the facts
-  rabbitry.stack.probe:
-    servers: [rabbitmq, redis]
-  register: __seen
-"""
-
 RETURN = r"""
 facts:
   description: >-

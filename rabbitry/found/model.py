@@ -73,7 +73,7 @@ def write(environment: FoundEnvironment, chosen: OwnBroker | None = None, backen
         accounts=dict.fromkeys(model.ACCOUNTS, app.account) | {"redis": Account(store.user, "redis")},
         apps=(app,),
         hosts=(HOST,),
-        broker=model.BrokerKind(kind["name"], kind["service"], kind["lacks"]),
+        broker=model.BrokerKind(kind["name"], kind["service"]),
         managed=(*([BROKER] if has_amqp else []), *([BACKEND] if store.port else [])),
         found=True,
     )

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from typing import Literal
 
 Kind = Literal["hosts", "containers", "Redis as broker", "managed broker", "servers only", "found servers"]
-# Those that a kind of broker lacks are also keys of `broker.lacks` in stack.json, and keep their names.
 Ability = Literal[
     "servers",
     "stack",

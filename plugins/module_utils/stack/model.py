@@ -56,14 +56,10 @@ class Endpoints:
 
 @dataclass(frozen=True)
 class BrokerKind:
-    """The kind of broker, RabbitMQ or Redis: its name for messages, and the service that runs it.
-
-    `lacks` tells readers of stack.json its rows in the table of abilities; our own code asks `Stack.can`.
-    """
+    """The kind of broker, RabbitMQ or Redis: its name for messages, and the service that runs it."""
 
     name: str
     service: str
-    lacks: Mapping[str, str]
 
 
 @dataclass(frozen=True)
@@ -188,7 +184,7 @@ class App:
     @property
     def dead_letters(self) -> str:
         """The name of the queue of messages that workers rejected; celery_topology.py declares it."""
-        return f"{self.exchange}.dead"
+        return self.exchange + DEAD_SUFFIX
 
     @property
     def services(self) -> tuple[str, ...]:
@@ -198,8 +194,10 @@ class App:
 
 
 SCHEMA = 2
+# An application's queue and exchange for dead letters are named after its own exchange.
+DEAD_SUFFIX = ".dead"
 # That of a stack.json which names none.
-RABBITMQ = BrokerKind("RabbitMQ", "rabbitmq-server", {})
+RABBITMQ = BrokerKind("RabbitMQ", "rabbitmq-server")
 COMPOSE = "compose"
 BROKER, BACKEND, EPMD = "rabbitmq-server", "redis-server", "rabbitry-epmd"
 WATCHER = "stack-watch"
@@ -393,4 +391,7 @@ class Stack:
         """Build the stack from parsed JSON. Raises ValueError for an unknown, missing or mistyped key."""
         if isinstance(data, dict) and data.get("schema") != SCHEMA:
             raise ValueError(f"schema {data.get('schema')!r} instead of {SCHEMA}")
+        if isinstance(data, dict) and isinstance(broker := data.get("broker"), dict):
+            # Releases up to 1.7.0 also wrote down what the broker lacks.
+            data = {**data, "broker": {key: value for key, value in broker.items() if key != "lacks"}}
         return typing.cast(Self, build(cls, data, "stack"))

@@ -9,6 +9,7 @@ from typing import Any
 from ...module_utils.checks.limits import dead_letter_bytes
 from ...module_utils.rabbitmq import countdown_keys
 from ...module_utils.rabbitmq.objects import TICK_QUEUE
+from ...module_utils.stack.model import DEAD_SUFFIX
 from ..schema.app_types import DeclaredQueue, OwnBinding
 from ..schema.value_types import Definition
 
@@ -51,7 +52,7 @@ def celery_topology(
     ``events`` is the application's ``event_exchange``.
     Raises ValueError for an unknown queue type, a repeated or a reserved queue name.
     """
-    dead = f"{exchange}.dead"
+    dead = exchange + DEAD_SUFFIX
     _check(queues, queue_type, dead)
     topology = _Topology(vhost, queue_type)
     for name in dict.fromkeys((EVENTS_EXCHANGE, events, exchange)):

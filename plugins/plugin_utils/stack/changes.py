@@ -10,6 +10,7 @@ from collections.abc import Iterator
 
 from ...module_utils.messages.durations import age
 from ...module_utils.rabbitmq.objects import TICK_QUEUE
+from ...module_utils.stack.model import DEAD_SUFFIX
 from ...module_utils.stack.model_settings import Change
 from ..schema.app_types import App, DeclaredApp
 from .application_report import Report
@@ -185,7 +186,7 @@ def _broker(app: App, asked: DeclaredApp, around: Surroundings) -> Iterator[Chan
         variable = "stack_longest_countdown" if app["defaults"] == STACK else ""
         yield Change("consumer_timeout", CONSUMER_TIMEOUT, app["consumer_timeout"], why, variable)
     why = "rejected and expired tasks are kept"
-    yield Change("dead-letter-exchange", None, f"{app['exchange']}.dead", why, "stack_exchange")
+    yield Change("dead-letter-exchange", None, app["exchange"] + DEAD_SUFFIX, why, "stack_exchange")
 
 
 def _services(app: App, report: Report, around: Surroundings) -> Iterator[Change]:

@@ -134,7 +134,7 @@ def stack_description(
         env=decisions["env"],
         runs_on=decisions["runs_on"],
         tls=_tls(decisions) if any(encrypted.values()) else None,
-        broker=model.BrokerKind(broker["name"], broker["service"], broker["lacks"]),
+        broker=model.BrokerKind(broker["name"], broker["service"]),
         managed=tuple(one["service"] for one in BROKERS.values() if one["group"] in decisions["managed"]),
         endpoints=model.Endpoints(
             amqp=address(decisions["broker_host"], "amqp", on) if broker["kind"] == RABBITMQ else None,

@@ -112,7 +112,7 @@ def model_of(kind: str) -> dict:
     stack = document()
     is_redis, is_managed = "Redis" in kind, "managed" in kind
     broker = broker_kind("redis" if is_redis else "rabbitmq", ("brokers", "backends") if is_managed else ())
-    stack["broker"] = {key: broker[key] for key in ("name", "service", "lacks")}
+    stack["broker"] = {key: broker[key] for key in ("name", "service")}
     stack["managed"] = sorted({broker["service"], "redis-server"}) if is_managed else []
     stack["runs_on"] = "compose" if "containers" in kind else "hosts"
     stack["tls"] = {"trusted": "a CA", "closed": []}
@@ -236,5 +236,5 @@ def test_the_model_of_a_release_opens_and_lacks_what_that_release_wrote_down(pat
         assert set(stack.kinds) == {"hosts", kind}
         assert {one for one in get_args(Ability) if not stack.can(one)} == {
             "mounted code",
-            *stack.broker.lacks,
+            *written.get("broker", {}).get("lacks", ()),
         }

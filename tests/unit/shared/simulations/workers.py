@@ -284,7 +284,7 @@ class Site:
         names = ["redis-server", *(one["service"] for one in workers)]
         if self.is_redis:
             plan["brokers"] = []
-            plan["broker"] = {"name": "Redis", "service": "redis-server", "lacks": {"dead letters": "none"}}
+            plan["broker"] = {"name": "Redis", "service": "redis-server"}
             plan["endpoints"] |= {"amqp": None, "management": None}
         else:
             names.append("rabbitmq-server")

@@ -234,4 +234,4 @@ def test_somebody_else_s_servers_are_reached_from_a_host_with_workers() -> None:
     assert stack.tls is not None and not stack.endpoints.redis.tls
     # Nothing of theirs is a service of the host, to be started, stopped or removed.
     assert not set(stack.managed) & {service.name for service in stack.hosts[0].services}
-    assert {"reset", "nodes", "accounts"} <= set(stack.broker.lacks) and "objects" not in stack.broker.lacks
+    assert not any(map(stack.can, ("reset", "nodes", "accounts"))) and stack.can("objects")
