@@ -5,7 +5,7 @@ It reads and waits for nothing itself: releases/trial.py brings each look, and s
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -52,12 +52,16 @@ class Look:
     def new(self) -> dict[str, Runs]:
         return together([self.own, *self.peers])
 
-    def old_since(self, earlier: Look, tasks: Sequence[str]) -> Counts:
-        """The summed counts of the runs of `tasks` that old workers have ended since the poll `earlier`."""
+    def old_since(self, earlier: Look, tasks: Sequence[str], only: Container[str] | None = None) -> Share:
+        """The share of failures and retries among the runs of `tasks` that old workers have ended since the
+        poll `earlier`. With `only`, other exceptions do not count.
+        """
         counted = (task for task in tasks if task in self.old_counts)
-        return sum(
+        runs = sum(
             (self.old_counts[task] - earlier.old_counts.get(task, Counts()) for task in counted), Counts()
         )
+        failed = sum(number for name, number in runs.exceptions.items() if only is None or name in only)
+        return Share(failed + runs.retried, runs.ended + runs.retried)
 
 
 @dataclass(frozen=True)
@@ -188,7 +192,7 @@ class Verdict:
         if suspicion.is_refuted or not self._first:
             return False
         waited = look.seconds - suspicion.raised.seconds
-        has_old = look.old_since(self._first, rise.tasks).ended > 0 or any(
+        has_old = look.old_since(self._first, rise.tasks).runs > 0 or any(
             task in tasks for tasks in look.old_alive for task in rise.tasks
         )
         if not has_old and look.seconds < WRITTEN:
@@ -199,12 +203,13 @@ class Verdict:
         # What other workers have counted may be from an outage that is over.
         if not has_old and rise.is_own and (rise.kind == OVERDUE or not is_known):
             return True
-        since = look.old_since(suspicion.raised, rise.tasks)
-        # An old worker's run with another exception does not show the same outage.
-        others = sum(number for name, number in since.exceptions.items() if raised.isdisjoint({name, None}))
-        old = Share(since.failed + since.retried - others, since.ended + since.retried)
+        # The old workers' failures with another exception do not explain a new one.
+        alike = None if is_known else raised
+        old = look.old_since(suspicion.raised, rise.tasks, alike)
+        # Slow failures end in waves, between which the old workers seem to do well.
+        worst = max(old.part, look.old_since(self._first, rise.tasks, alike).part)
         usual = max(share_of(self.baseline(task).usual, with_retries=True).part for task in rise.tasks)
-        are_well = old.runs - old.bad >= LEAST_OLD_RUNS and old.part - usual < LEAST_RISE
+        are_well = old.runs - old.bad >= LEAST_OLD_RUNS and worst - usual < LEAST_RISE
         # Old workers that are busy with long tasks say nothing, and the new one would go on failing.
         is_without_old = not has_old or (waited >= WAIT_FOR_OLD and not old.bad)
         if rise.kind == OVERDUE and rise.is_own:
