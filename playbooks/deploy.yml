@@ -10,10 +10,8 @@
   become: true
   # If the build fails on one host, no host uses the new release.
   any_errors_fatal: true
-  vars: &app
+  vars:
     wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
-    # Beat may send tasks that only the new workers know, so it waits for those of other hosts.
-    deploy_has_all_workers: "{{ groups.workers | default([]) == [inventory_hostname] }}"
   tasks:
     - name: Mark the host as busy
       rabbitry.stack.seal:
@@ -45,47 +43,27 @@
 - name: Fit the stack to the release
   ansible.builtin.import_playbook: steps/fit_to_release.yml
 
-- name: Workers
-  hosts: workers
-  gather_facts: false
-  become: true
-  # One host first, then one at a time, or a tenth of them with 20 hosts or more.
-  serial: [1, 10%]
-  any_errors_fatal: true
-  vars: *app
-  tasks:
-    - name: Replace the workers
-      ansible.builtin.import_role:
-        name: rabbitry.stack.celery_app
-        tasks_from: replace_programs
-      vars:
-        celery_app_replace_programs_arguments:
-          by: deploy
-          part: "{{ 'all' if deploy_has_all_workers | default(false) else 'workers' }}"
+- name: Replace the workers
+  ansible.builtin.import_playbook: steps/replace_workers.yml
+  vars: {rabbitry_by: deploy}
 
-    - name: Return what was judged to the command
-      ansible.builtin.set_stats:
-        data:
-          rabbitry_answers: "{{ {inventory_hostname: {'judged': __celery_app_rollout.judged,
-            'failed_before': __celery_app_rollout.failed_before}} }}"
-      when: __celery_app_rollout.judged | default({}) | length > 0 or __celery_app_rollout.failed_before | default([]) | length > 0
-
-- name: Beat and Flower
-  hosts: scheduler:dashboard
+# The command has a last check of its own, which sees these runs too.
+- name: Verdict
+  hosts: "{{ '!all' if rabbitry_run is defined else 'workers' }}"
   gather_facts: false
-  become: true
-  any_errors_fatal: true
-  vars: *app
   tasks:
-    - name: Replace beat and Flower
-      ansible.builtin.import_role:
-        name: rabbitry.stack.celery_app
-        tasks_from: replace_programs
+    - name: Check whether any task has succeeded
+      ansible.builtin.group_by:
+        key: rabbitry_without_success
+      changed_when: false
+      when: 0 < deploy_runs | sum(attribute='failed') == deploy_runs | sum(attribute='ended')
       vars:
-        celery_app_replace_programs_arguments:
-          by: deploy
-          part: others
-      when: not deploy_has_all_workers
+        deploy_runs: >-
+          {{ ansible_play_hosts | map('extract', hostvars, ['__celery_app_rollout', 'judged']) | map('dict2items') | flatten | map(attribute='value') }}
+
+- name: Replace beat and Flower
+  ansible.builtin.import_playbook: steps/replace_beat_and_flower.yml
+  vars: {rabbitry_by: deploy}
 
 - name: Unlock the hosts
   hosts: brokers:backends:workers:scheduler:dashboard
@@ -100,3 +78,11 @@
         digest: "{{ ansible_facts.rabbitry.digest }}"
         verb: deploy
         frees: true
+
+- name: No success
+  hosts: "{{ 'rabbitry_without_success' | rabbitry.stack.known_groups(groups) }}"
+  gather_facts: false
+  tasks:
+    - name: Report the failure of a release that stays in use
+      ansible.builtin.fail:
+        msg: no task has succeeded on the new workers

@@ -24,41 +24,13 @@
     - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
-- name: Workers
-  hosts: workers
-  gather_facts: false
-  become: true
-  # The turns of a deployment.
-  serial: [1, 10%]
-  vars:
-    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
-  tasks:
-    - name: Replace the workers
-      ansible.builtin.import_role:
-        name: rabbitry.stack.celery_app
-        tasks_from: replace_programs
-      vars:
-        celery_app_replace_programs_arguments:
-          by: rollback
-          part: workers
-      when: inventory_hostname in rabbitry_pairs
+- name: Replace the workers
+  ansible.builtin.import_playbook: steps/replace_workers.yml
+  vars: {rabbitry_by: rollback}
 
-- name: Beat and Flower
-  hosts: scheduler:dashboard
-  gather_facts: false
-  become: true
-  vars:
-    wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
-  tasks:
-    - name: Replace beat and Flower
-      ansible.builtin.import_role:
-        name: rabbitry.stack.celery_app
-        tasks_from: replace_programs
-      vars:
-        celery_app_replace_programs_arguments:
-          by: rollback
-          part: others
-      when: inventory_hostname in rabbitry_pairs
+- name: Replace beat and Flower
+  ansible.builtin.import_playbook: steps/replace_beat_and_flower.yml
+  vars: {rabbitry_by: rollback}
 
 - name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -4,7 +4,7 @@
 #   reads_source: false gives the application only its configuration.
 #   keeps_release: the release in use stays in place of the source. It gets the source's settings, so it is imported with them.
 #   before_servers: broker and backend may not run yet, or not at their new addresses.
-#   in_turn: the programs keep their code until replace_in_turn.yml replaces them.
+#   in_turn: the programs keep their code until replace_programs.yml replaces them.
 - name: Install the system packages
   ansible.builtin.import_tasks: packages.yml
   when: celery_app_build_for_site_arguments.installs_packages

@@ -1,10 +1,13 @@
-# Entry point: puts a release in use, restarts the programs one by one, and sets `__celery_app_rollout` to the result.
+# Entry point: puts the release that was built, or `celery_app_pair`, in use, restarts the programs one by one, and sets
+# `__celery_app_rollout` to the result.
 #   by: the command that does it: `deploy`, `rollback` or `up`.
 #   part: `workers`, `others` for beat and Flower, or `all`.
-#   pair (optional): the digests of the release and its virtual environment; by default `celery_app_pair`, or those from build_release.yml.
 - name: Restart the services with the release
   vars:
-    __celery_app_wanted_pair: "{{ celery_app_replace_programs_arguments.pair | default(celery_app_pair or __celery_app_new_pair) }}"
+    # `up` builds several applications, and none whose release it keeps.
+    __celery_app_wanted_pair: >-
+      {{ __celery_app_prepared[celery_app_home].pair | default(__celery_app_no_pair) if celery_app_replace_programs_arguments.by == 'up'
+        else celery_app_pair or __celery_app_new_pair }}
   rabbitry.stack.rollout:
     owner: "{{ __celery_app_owner }}"
     home: "{{ celery_app_home }}"

@@ -45,7 +45,8 @@ TURN = """
   gather_facts: false
   serial: 1
   tasks:
-    - ansible.builtin.include_role: {name: rabbitry.stack.celery_app, tasks_from: replace_in_turn}
+    - ansible.builtin.include_role: {name: rabbitry.stack.celery_app, tasks_from: replace_programs}
+      vars: {celery_app_replace_programs_arguments: {by: up, part: workers}}
 """
 
 
