@@ -402,5 +402,6 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
             str(host.stack["stack_env"]),
             host.target.host,
         )
-    is_server = given.get("ansible_connection") != "local" or "rabbitry_settings" in given
-    return warnings + host.warnings() + (host.of_dotenv() if is_server else [])
+    of_sources, about_sources = host.judge_sources(given)
+    faults += of_sources
+    return warnings + host.warnings() + about_sources

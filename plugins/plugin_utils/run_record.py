@@ -27,6 +27,8 @@ class DeployRecord(TypedDict):
 
     app: App
     """Only the keys that say how its source is read."""
+    checked: App | None
+    """The `subject` of preflight/source_checks.py."""
     packages: str
     """A checksum of all that the source decides beside its code."""
     source_variables: dict[str, object]

@@ -7,7 +7,7 @@ from typing import cast
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy, source_checks
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.run_record import DeployRecord
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack_types import StackVariables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application, sources
@@ -18,12 +18,13 @@ from rabbitry.stack.environment import Environment
 @dataclass(frozen=True)
 class CodeChange:
     """An application's `source` as it is now. `records` has by host what preflight has recorded for it, and
-    `digests` each host's digest once it has that source.
+    `digests` each host's digest once it has that source. `warnings` are about the source.
     """
 
     source: Application
     records: dict[str, DeployRecord]
     digests: dict[str, str]
+    warnings: list[str]
 
     def remember(self, environment: Environment) -> None:
         """Record that the hosts have the new source."""
@@ -51,6 +52,10 @@ def find(environment: Environment, label: str) -> CodeChange | None:
     source = sources(first["app"], stack, str, COLLECTION)
     if source.faults or deploy.packages_checksum(source) != first["packages"]:
         return None
+    subjects = {repr(record["checked"]): record["checked"] for record in records.values()}
+    checks = [source_checks.judge(subject, source) for subject in subjects.values()]
+    if any(faults for faults, _ in checks):
+        return None
 
     def digest(host: str) -> str:
         parts = deploy.digest_inputs([first["app"]], [source.checksums], [records[host]["source_variables"]])
@@ -58,4 +63,9 @@ def find(environment: Environment, label: str) -> CodeChange | None:
             hosts[host]["digest"], fingerprint.compose(parts), deploy.digest_key(label)
         )
 
-    return CodeChange(source, records, {host: digest(host) for host in hosts})
+    return CodeChange(
+        source,
+        records,
+        {host: digest(host) for host in hosts},
+        [text for _, texts in checks for text in texts],
+    )

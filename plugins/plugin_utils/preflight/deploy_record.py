@@ -19,7 +19,7 @@ from ..plan.role_values import copy_resolved
 from ..run_record import DeployRecord
 from ..schema.app_types import App
 from ..source.application import KEYS, ROLE, Application
-from . import deploy
+from . import deploy, source_checks
 
 # The arguments that a task takes from the tasks before it, or from the run.
 OF_RELEASE_RUN = {"source", "package", "existing", "venv", "packages", "facts", "before_servers"}
@@ -74,6 +74,7 @@ class Recorder:
         names = (name for name in values if name.startswith("celery_app_"))
         return {
             "app": cast(App, {**of_source, **own, "name": app["name"], "label": app["label"]}),
+            "checked": source_checks.subject(app, self.resolver.given),
             "packages": deploy.packages_checksum(source),
             "source_variables": {name: value for name, value in values.items() if name in deploy.SOURCES},
             "release": self.validate(RELEASE, arguments(release, OF_RELEASE_RUN)),

@@ -22,7 +22,7 @@ from ..fault import Fault
 from ..inventory.backups import warn_of_local_backups
 from ..schema.app_types import App
 from ..schema.stack_types import StackVariables
-from ..source import needs, sent_values
+from ..source import needs
 from ..source.application import Application
 from ..stack import brokers, celery_versions, cluster_nodes
 from ..stack.description import stack_hosts
@@ -39,6 +39,7 @@ from . import (
     open_ports,
     questions,
     roles,
+    source_checks,
 )
 from .facts import Work
 from .foreign_servers import ssh_command
@@ -131,14 +132,13 @@ class ProbedHost:
             *self.without_copies(),
         ]
 
-    def of_dotenv(self) -> list[str]:
-        """Return the warnings for a server about what it gets from the developer's `.env`."""
-        found: list[str] = []
-        with suppress(BundleError):
-            for app in (app for app in self.apps if app["label"] not in self.kept):
-                found += database.of_developer(app, self.sources[app["label"]].entries)
-                found += sent_values.warnings(app, self.sources[app["label"]])
-        return found
+    def judge_sources(self, given: Vars) -> tuple[list[Fault], list[str]]:
+        """The faults and the warnings about what a host with the variables `given` gets from the sources."""
+        read = [app for app in self.apps if app["label"] not in self.kept]
+        found = [
+            source_checks.judge(source_checks.subject(app, given), self.sources[app["label"]]) for app in read
+        ]
+        return [one for faults, _ in found for one in faults], [one for _, texts in found for one in texts]
 
     def without_copies(self) -> list[str]:
         """Return a warning for each application whose queues get no copies in a cluster."""

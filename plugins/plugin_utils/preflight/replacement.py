@@ -11,21 +11,29 @@ from ...module_utils.releases import transfer
 from ...module_utils.releases.history import InUse
 from ...module_utils.releases.origin import ANY_COMMIT, SHORT, Origin, origin_of, paths, sender, version
 from ..fault import Fault
+from ..schema.app_types import App
 from ..source import git_origin
 from ..source.application import Application
+from ..source.patterns import Patterns
+from ..stack.apps import variable_of
 from .disk_and_memory import APPLICATION, MIB, release_bytes
 from .facts import Work
+
+# The files that git ignores and that are sent, without those of settings.
+CODE = Patterns(
+    ["*.py", "*.so", "*.mo", "!*settings*", "!*config*", "!*secret*", "!**/settings/*", "!instance/*"]
+)
 
 
 @dataclass(frozen=True, kw_only=True)
 class Replacement:
-    """The `source` of the application `name`, and the release `in_use` on a host, if the host has one.
+    """The `source` of the application `app`, and the release `in_use` on a host, if the host has one.
 
-    `name` is "" for a stack's only application. `is_local` says that the host is this machine.
-    `copies` says that the new release is made of copies, as for build commands.
+    `is_local` says that the host is this machine, and `copies` that the new release is made of copies, as
+    for build commands.
     """
 
-    name: str
+    app: App
     host: str
     source: Application
     in_use: InUse | None
@@ -101,30 +109,37 @@ class Replacement:
                 lines.append(f"replaces changes that were not committed: {paths(old['uncommitted'])}")
         if new["ignored"]:
             lines.append(f"sends files that git ignores: {paths(new['ignored'])}")
-        return lines + ([f"removes files that git ignores: {paths(self._lost)}"] if self._lost else [])
+        return lines + ([f"removes files that git ignores: {paths(self._gone)}"] if self._gone else [])
 
-    def warnings(self) -> list[Fault]:
-        """A warning if the running release has files that git ignores, and the source lacks them."""
-        if not self._lost or _sender(self.running) == _sender(self.source.origin):
-            return []
-        return [
-            Fault(
-                f"the new release on {self.host} lacks {paths(self._lost)}, which git ignores; "
-                f"{sender(self.running)} had deployed that with the previous release",
-                "./inv rollback   # if the application needs that; secrets belong in a vault: docs/tls.md",
-            )
-        ]
+    def lacking_files(self) -> Fault | None:
+        """The fault if the source lacks a file that git does not bring, as `.env`, and does not exclude it.
+
+        Only who has sent generated code, from the same folder, may just delete that.
+        """
+        excluded = Patterns(self.app["exclude"] or ())
+        lost = [name for name in self._gone if not excluded.match(name, True)]
+        if _sender(self.running) == _sender(self.source.origin):
+            lost = [name for name in lost if not CODE.match(name, False)]
+        if not lost:
+            return None
+        hint = f"to take it from the servers, add it to `{variable_of(self.app, 'exclude')}`"
+        if self.source.root and not self.source.repository:
+            name, path = shlex.quote(lost[0]), shlex.quote(str(self.source.root / lost[0]))
+            run = f"./inv run {self.app['name']}".strip()
+            hint = f"(umask 077; {run} -- cat {name} >{path} || rm {path})   # fetches it; {hint}"
+        return Fault(f"{self._release} has {paths(lost)}, which your source lacks", hint)
 
     @cached_property
-    def _lost(self) -> list[str]:
+    def _gone(self) -> list[str]:
         present = {*self.source.origin["ignored"], *(entry.name for entry in self.source.entries)}
-        return [name for name in self.running["ignored"] if name not in present]
+        sent = dict.fromkeys([*self.running["ignored"], *(self.in_use["dotenv"] if self.in_use else ())])
+        return [name for name in sent if name not in present]
 
     @property
     def _release(self) -> str:
         digest = self.in_use["release"][:SHORT] if self.in_use else ""
         known = ", ".join(filter(None, [version(self.running), sender(self.running, "by ")]))
-        release = f"release {digest} of `{self.name}`" if self.name else f"release {digest}"
+        release = f"release {digest} of `{self.app['name']}`" if self.app["name"] else f"release {digest}"
         return f"{release} ({known})" if known else release
 
     @property
@@ -135,7 +150,7 @@ class Replacement:
         return f"the source, at {own}, is older than that commit or on another branch"
 
     def _hint(self, command: str) -> str:
-        app = f" {self.name}" if self.name and command != "up" else ""
+        app = f" {self.app['name']}" if self.app["name"] and command != "up" else ""
         anyway = f"./inv {command}{app} {ANY_COMMIT}"
         anyway += "   # replaces the release anyway, for example after a squash merge"
         if not self.source.tree or self.source.repository:
@@ -177,8 +192,8 @@ def judge(
             verdict.kept.append(label)
             verdict.warnings.append(one.kept_note())
         elif one.has_other_files and (deploys or not one.was_rolled_back):
+            verdict.faults += filter(None, [one.lacking_files()])
             verdict.replaced.append(label)
-            verdict.warnings += one.warnings()
             verdict.remarks += one.remarks()
             verdict.space += one.space
     return verdict

@@ -19,7 +19,7 @@ def judge(host: ProbedHost, arguments: Vars, *, is_local: bool, is_selected: boo
     deploys = arguments["deploys"]
     replacements = {
         label: replacement.Replacement(
-            name=app["name"],
+            app=app,
             host=host.target.host,
             source=host.sources[label],
             in_use=host.facts["in_use"].get(values["celery_app_home"]),

@@ -221,6 +221,7 @@ def test_two_colleagues_and_a_ci_job_replace_nothing_by_accident(reader: Reader)
         ann.type("echo 'stack_app_environment: {COLOUR: green}' >>.rabbitry/settings.yml")
         assert "stays on" in ann.type("rabbitry up --env prod", seconds=SECONDS).text
         assert runs(mine, "green", True)
+        ann.type("echo 'stack_app_exclude: [.env]' >>.rabbitry/settings.yml")  # the job below lacks that file
         ann.type("git commit -qam Green && git pull -q --rebase")
         hers = push("/home/ann/my clone")
 

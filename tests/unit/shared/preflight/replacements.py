@@ -14,6 +14,13 @@ def judge(
         "origin": running.origin,
         "refused": refused,
         "earlier": earlier,
+        "dotenv": [entry.name for entry in running.entries if entry.name == ".env"],
     }
-    one = Replacement(name="", host="web1", source=source, in_use=in_use, is_local=is_local)
+    one = Replacement(
+        app={"name": "", "exclude": source.exclude},
+        host="web1",
+        source=source,
+        in_use=in_use,
+        is_local=is_local,
+    )
     return replacement.judge({"app": one}, deploys=deploys, any_commit=any_commit, **more)

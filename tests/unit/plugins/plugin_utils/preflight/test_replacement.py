@@ -53,8 +53,44 @@ def test_a_later_commit_says_what_it_replaces_and_which_ignored_files_go(ann: Cl
         "replaces changes that were not committed: `tasks.py`",
         "removes files that git ignores: `.env`",
     ]
-    assert "lacks `.env`" in verdict.warnings[0].message
     assert judge(running, ann.read()) == Verdict()
+
+
+@pytest.mark.parametrize("deploys", [False, True])
+@pytest.mark.parametrize(
+    ("name", "is_colleague", "is_refused"),
+    [
+        (".env", True, True),
+        (".env", False, True),
+        ("shop/local_settings.py", False, True),
+        ("shop/settings/local.py", False, True),
+        ("shop/order_pb2.py", True, True),
+        ("shop/order_pb2.py", False, False),
+    ],
+)
+def test_an_ignored_file_leaves_the_servers_only_on_purpose(ann, name, is_colleague, is_refused, deploys):
+    ann.write({".gitignore": name})
+    ann.commit()
+    ann.write({name: ""})
+    running = ann.read()
+    (ann.path / name).unlink()
+    clone = ann.clone("bob") if is_colleague else ann
+    faults = judge(running, clone.read(), deploys=deploys).faults
+    assert [f"has `{name}`, which your source lacks" in one.message for one in faults] == [True] * is_refused
+    assert all(
+        f"cat {name} >{clone.path / name}" in one.hint and "rollback" not in one.hint for one in faults
+    )
+    assert not judge(running, clone.read(exclude=[name]), deploys=deploys).faults
+
+
+def test_a_dotenv_that_git_no_longer_tracks_stays_too(ann: Clone) -> None:
+    ann.write({".env": ""})
+    ann.git("add", "-f", ".env")
+    ann.commit()
+    running = ann.read()
+    ann.git("rm", "-q", "--cached", ".env")
+    ann.commit()
+    assert not judge(running, ann.read()).faults and judge(running, ann.clone("bob").read()).faults
 
 
 def test_an_ignored_file_that_was_committed_since_is_not_lost(ann: Clone) -> None:
@@ -143,7 +179,7 @@ def test_a_release_needs_space_for_what_has_changed_and_for_the_copies_of_a_buil
     def megabytes(offer: str, **more) -> int:
         in_use = {"origin": running.origin, "offer": offer}
         return (
-            Replacement(name="", host="", source=ann.read(), in_use=in_use, is_local=True, **more).space
+            Replacement(app={}, host="", source=ann.read(), in_use=in_use, is_local=True, **more).space
             // 10**6
         )
 
