@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.errors import Fault as Fault
@@ -24,6 +24,9 @@ def listed(names: Iterable[str]) -> str:
 class StackError(HintedError):
     """Ends a command with an error message instead of a traceback; `exit_code` is the exit code of `inv`."""
 
+    ending: Sequence[str] = ()
+    """The lines after all faults and hints, which say what runs now."""
+
     def __init__(
         self,
         message: str,
@@ -39,11 +42,11 @@ class StackError(HintedError):
         self.exit_code = exit_code
 
     @classmethod
-    def of(cls, faults: Iterable[Fault], exit_code: int = 1) -> StackError:
+    def of(cls, faults: Iterable[Fault], exit_code: int = 1, ending: Sequence[str] = ()) -> StackError:
         """The error that reports all `faults`, of which there must be at least one."""
         first, *rest = faults
         error = cls(first.message, first.hint, first.log, more=rest, exit_code=exit_code)
-        error._first = first
+        error._first, error.ending = first, ending
         return error
 
     @property

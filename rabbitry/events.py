@@ -7,11 +7,14 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.tracebacks import essentials
 
 from rabbitry.errors import Fault, Kind, not_reached, paging
+
+if TYPE_CHECKING:
+    from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
 Status = Literal["ok", "changed", "failed", "skipped", "unreachable"]
 
@@ -41,7 +44,8 @@ class Result:
     """The result of a task on a host.
 
     Some modules report several `faults` at once; `notes` are warnings, which do not fail the task.
-    `remarks` say what the run is about to do. `kind` is the task's variable `rabbitry_fault_kind`.
+    `remarks` say what the run is about to do. `kind` is the task's variable `rabbitry_fault_kind`. The last
+    three fields are results of the module `rollout`.
     """
 
     host: str
@@ -55,6 +59,9 @@ class Result:
     notes: tuple[Fault, ...] = ()
     remarks: Sequence[str] = ()
     kind: Kind = ""
+    switched: str = ""
+    judged: Mapping[str, Judged] = field(default_factory=dict)
+    failed_before: Sequence[str] = ()
 
     @property
     def is_bad(self) -> bool:

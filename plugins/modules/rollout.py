@@ -18,10 +18,10 @@ description:
   - When a new process does not work within O(deadline), the module switches both links back, restarts the
     services with the former release, and fails with the reason and the last lines of the failed service's
     log.
-  - With O(by=deploy) the same happens when the tasks of a new worker fail clearly more often than under the
-    former release or clearly do not end, or when one of O(smoke_tasks) does not succeed.
+  - Except with O(by=rollback), the same happens when the tasks of a new worker fail clearly more often than
+    under the former release or clearly do not end, or when one of O(smoke_tasks) does not succeed.
     Where no tasks flow, nothing is awaited.
-  - With O(by=up) nothing is rolled back, since the next V(up) continues from there. Without O(release) the
+  - With O(by=up) all that holds only if the former release can still be imported. Without O(release) the
     links are not changed, and only those services are restarted whose files have changed since their start.
   - Each switch is recorded in C(<home>/history.json). If the host has a seal, see M(rabbitry.stack.seal), it
     stays valid.
@@ -110,6 +110,7 @@ replaced: {description: Services that were restarted., type: list, elements: str
 faults: {description: Killed workers with their tasks., type: list, elements: dict, returned: always}
 judged: {description: The runs of each task that the verdict has seen., type: dict, returned: success}
 failed_before: {description: Programs that failed before., type: list, elements: str, returned: success}
+switched: {description: O(home) if the switch can be taken back., type: str, returned: always}
 notes: {description: Warnings for the user., type: list, elements: dict, returned: success}
 """
 

@@ -72,6 +72,7 @@ def explanation(result: Mapping[str, Any], host: str = "") -> dict[str, Any]:
         ],
         "notes": [{**note, "message": renamed(note.get("message", ""))} for note in notes],
         **({"remarks": [*map(renamed, result["remarks"])]} if result.get("remarks") else {}),
+        **{key: result[key] for key in ("switched", "judged", "failed_before") if result.get(key)},
     }
 
 

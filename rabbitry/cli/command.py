@@ -154,6 +154,8 @@ class Command(Task[Any]):
                 code = (self._on_stack if self.is_on_stack else self.function)(*values, **options)
         except HintedError as error:
             report.failure(error)
+            if isinstance(error, StackError) and error.ending:
+                report.note("\n" + "\n".join(error.ending))
             code = error.exit_code if isinstance(error, StackError) else 1
         except KeyboardInterrupt:
             report.note("interrupted")

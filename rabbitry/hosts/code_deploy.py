@@ -1,8 +1,8 @@
 """Deploys a change of an application's code alone through the hosts' connections, without Ansible.
 
-These are the steps of playbooks/deploy.yml, by the functions of its modules and with the arguments that
-preflight has recorded. A deployment that needs a new plan or new packages, or that preflight may refuse, is
-left to the playbook.
+It calls the functions of the modules of playbooks/deploy.yml in that playbook's order, with the arguments
+that preflight has recorded. A deployment that needs a new plan or new packages, or that preflight may
+refuse, is left to the playbook.
 """
 
 from __future__ import annotations
@@ -42,6 +42,7 @@ from rabbitry.errors import Fault, StackError, paging
 from rabbitry.events import Play, Result
 from rabbitry.hosts import code_change, unchanged
 from rabbitry.hosts.ask import DEADLINE
+from rabbitry.hosts.attempt import Attempt
 from rabbitry.hosts.code_change import CodeChange
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES
 from rabbitry.report import Progress
@@ -51,32 +52,15 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 
-@dataclass(frozen=True)
-class Outcome:
-    """Whether a release is in use (`is_done`), or no service was changed and the playbook has to deploy it.
-    `notes` are warnings in both cases; `switched` has the result of each host with workers.
+def deploy(attempt: Attempt, stack: Stack, progress: Progress, *, any_commit: bool = False) -> bool:
+    """Deploy the one application of `stack`, if only its code has changed and all hosts are as the last run
+    left them. False if no service was changed, and the playbook has to deploy it. Raises StackError as the
+    playbook does.
     """
-
-    is_done: bool
-    notes: Sequence[Fault] = ()
-    switched: Mapping[str, StepResult] = field(default_factory=dict)
-
-
-def deploy(
-    environment: Environment,
-    stack: Stack,
-    run: str,
-    progress: Progress,
-    *,
-    despite_failures: bool,
-    any_commit: bool = False,
-) -> Outcome:
-    """Deploy the one application of `stack` as `run`, if only its code has changed and all hosts are as the
-    last run left them. Raises StackError as the playbook does.
-    """
+    environment = attempt.environment
     with unexpected.shortcut() as shortcut:
         if not unchanged.can_compare(environment, ALL_BUT_SOURCES):
-            return Outcome(is_done=False)
+            return False
         with run_log.new(environment, "deploy-code") as (log, _):
             with progress.step(ALL_BUT_SOURCES.phase) as phase:
                 phase.is_inner = True
@@ -88,16 +72,18 @@ def deploy(
                 phase.is_inner, phase.remark = notes is None, "all checks passed"
             if not change or notes is None:
                 log.unlink()
-                return Outcome(is_done=False)
-            steps = _Steps(environment, stack, change, run, despite_failures, any_commit, progress, log)
+                return False
+            steps = _Steps(environment, stack, change, attempt, any_commit, progress, log)
             try:
                 is_done = steps.lock_build_and_switch(shortcut)
             except KeyboardInterrupt as error:
                 hint = paging(log)
                 raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
-        # The playbook's preflight would repeat the warnings about the hosts.
-        return Outcome(is_done, [*(notes if is_done else ()), *events.notes(steps.results)], steps.switched)
-    return Outcome(is_done=False)
+        # The playbook's preflight would repeat the warnings about the hosts and the source.
+        attempt.notes += [*notes, *map(Fault, change.warnings)] if is_done else []
+        attempt.notes += events.notes(steps.results)
+        return is_done
+    return False
 
 
 def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
@@ -109,18 +95,16 @@ def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
 
 @dataclass
 class _Steps:
-    """The steps of one deployment; `results` and `switched` grow with them."""
+    """The steps of one deployment; `results` grows with them."""
 
     environment: Environment
     stack: Stack
     change: CodeChange
-    run: str
-    despite_failures: bool
+    attempt: Attempt
     any_commit: bool
     progress: Progress
     log: Path
     results: list[Result] = field(default_factory=list)
-    switched: dict[str, StepResult] = field(default_factory=dict)
 
     def lock_build_and_switch(self, shortcut: unexpected.Shortcut) -> bool:
         """Lock the hosts, build the release and put it in use. False if that needs the playbook."""
@@ -160,7 +144,7 @@ class _Steps:
     def _judge(self, host: str, in_use: InUse | None) -> None:
         """Say what the source replaces on a host, as preflight does; StackError if it may not do that."""
         replaced = replacement.Replacement(
-            name=self.change.records[host]["app"]["name"],
+            app=self.change.records[host]["app"],
             host=host,
             source=self.change.source,
             in_use=in_use,
@@ -237,15 +221,15 @@ class _Steps:
                 "release": built[host]["digest"],
                 "venv": built[host]["venv"],
                 "part": part,
-                "run": self.run,
+                "run": self.attempt.run,
                 "smoke_tasks": recorded["smoke_tasks"] if is_last else [],
-                "despite_failures": self.despite_failures or recorded["despite_failures"],
+                "despite_failures": self.attempt.despite_failures or recorded["despite_failures"],
             }
             return Call.of(deploy_steps.switch, params=params)
 
         for turn in turns(workers):
             self.progress.hear(Play("Workers", in_turn=True))
-            self.switched |= self._call_each(
+            self._call_each(
                 turn, "Restart the workers", lambda host: call(host, "all" if alone else "workers")
             )
         if others := [host for host in _in_groups(hosts, "scheduler", "dashboard") if host not in alone]:
@@ -290,7 +274,7 @@ class _Steps:
 
     def _show_and_log(self, result: Result) -> None:
         self.results.append(result)
-        self.progress.hear(result)
+        self.attempt.listener(self.progress)(result)
         faults = [*(result.explain() if result.is_bad else result.faults), *result.notes]
         lines = [f"{result.status}: {result.host}: {result.task}"]
         lines += [f"  {line}" for fault in faults for line in (fault.message, *fault.log, fault.hint) if line]

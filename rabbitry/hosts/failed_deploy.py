@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import replace
 from itertools import dropwhile
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
@@ -53,16 +52,14 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
     causes, left = _once(causes), _once([*back.progress.faults, *staying, *tasks])
     if back.lost:
         return [*back.lost_hosts(), *causes, *left]
-    running = releases.where_each_runs(environment, stack)
     if not is_back:
-        return [*causes, Fault("the rollback is not done", "./inv deploy --list", tuple(running)), *left]
+        return [*causes, Fault("the rollback is not done", "./inv deploy --list", kind="no_way_back"), *left]
     if not tried:
-        *first, last = causes
-        return [*first, replace(last, log=(*last.log, *[""][: len(last.log)], *running)), *left]
+        return [*causes, *left]
     cause = causes[0]
     sentence = _wrapped([cause.message], len("error: "))
     details = _describe(causes, verbose=verbose)[len(_wrapped([cause.message])) :]
-    outcome = [*_wrapped([_verdict(tried, before), *running]), *_describe(left, verbose=verbose)]
+    outcome = [*_wrapped([_verdict(tried, before)]), *_describe(left, verbose=verbose)]
     lines = dropwhile(lambda line: not line, [*details, "", *outcome])
     return [Fault("\n".join(sentence), kept[0].hint if kept else cause.hint, tuple(lines))]
 

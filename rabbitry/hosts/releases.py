@@ -254,14 +254,19 @@ def _short(history: ReleaseHistory | None) -> str:
 
 
 def where_each_runs(environment: Environment, stack: Stack) -> list[str]:
-    """A sentence for each release that runs now, with its hosts; or why the hosts cannot tell."""
-    names: dict[str, list[str]] = {}
+    """Ask the hosts, and return the sentences of `running`; or why the hosts cannot tell."""
     try:
-        for host, history in histories(environment, stack).items():
-            for use in history.running:
-                names.setdefault(use.title, []).append(host)
+        return running(histories(environment, stack))
     except StackError as error:
         return [f"it is not known which release runs: {error.message}"]
+
+
+def running(by_host: Mapping[str, ReleaseHistory]) -> list[str]:
+    """A sentence for each release that runs now, with its hosts."""
+    names: dict[str, list[str]] = {}
+    for host, history in by_host.items():
+        for use in history.running:
+            names.setdefault(use.title, []).append(host)
     return [f"{release} runs on {', '.join(its)}" for release, its in names.items()]
 
 

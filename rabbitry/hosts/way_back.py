@@ -39,6 +39,8 @@ class WayBack:
     stack: Stack
     run: str
     progress: Progress
+    fits: bool = True
+    """Whether it fits the stack to the earlier release's settings; `up` does that itself, afterwards."""
     lost: dict[str, Fault] = field(default_factory=dict)
 
     def go(self, pairs: Mapping[str, Release], histories: Mapping[str, ReleaseHistory]) -> None:
@@ -50,7 +52,7 @@ class WayBack:
         self._refuse_old_celery(pairs)
         every = {host: asdict(history.current.pair) for host, history in histories.items() if history.current}
         every |= pairs
-        if every and self._fit(*next(iter((pairs or every).items()))):
+        if every and self.fits and self._fit(*next(iter((pairs or every).items()))):
             # Their workers restart if they have other settings now.
             pairs = every
         while left := {host: pair for host, pair in pairs.items() if host not in self.lost}:
@@ -120,18 +122,12 @@ class WayBack:
         return others
 
     def lost_hosts(self) -> list[Fault]:
-        """Return a list with one fault that names the hosts that became unreachable and the release that each
-        other host runs; [] if no host was lost.
-        """
-        if not self.lost:
-            return []
-        lines, lost = releases.where_each_runs(self.environment, self.stack), ", ".join(self.lost)
-        lines.append(
-            f"{lost} may start with either release, and `./inv up` then gives it the release that the other "
-            "hosts run"
+        """Return a list with one fault that names the hosts that became unreachable; [] if none did."""
+        line = (
+            f"{', '.join(self.lost)} may start with either release, and `./inv up` then gives it the release "
+            "that the other hosts run"
         )
-        first = next(iter(self.lost.values()))
-        return [replace(first, log=tuple(lines))]
+        return [replace(first, log=(line,)) for first in self.lost.values()][:1]
 
     def commands_that_stay(self, digests: Collection[str]) -> list[Fault]:
         """Return a list with one fault that says which release commands, such as migrations, have run for the

@@ -5,29 +5,31 @@ from __future__ import annotations
 import shlex
 import time
 from collections.abc import Collection, Iterable, Mapping
+from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
+from rabbitry.events import Result
 from rabbitry.messages import redis_session
 from rabbitry.messages.access import open_clients
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
+if TYPE_CHECKING:
+    from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import Judged
+
 MOST_LINES, MOST_NAMES = 5, 3
 
 
-def judged(by_host: Mapping[str, Mapping[str, Judged]]) -> dict[str, Judged]:
-    """Add up the hosts' counts of task runs (ended, failed, running, overdue) that were observed while a new
-    release was watched; returns the totals by task name.
-    """
+def judged(switches: Iterable[Result]) -> dict[str, Judged]:
+    """Add up the hosts' counts of the runs under a new release; returns the totals by task name."""
     sums: dict[str, Judged] = {}
-    for tasks in by_host.values():
-        for task, runs in tasks.items():
+    for switch in switches:
+        for task, runs in switch.judged.items():
             total = sums.setdefault(task, runs | {"ended": 0, "failed": 0, "running": 0, "overdue": 0})
             for measure in ("ended", "failed", "running", "overdue"):
                 total[measure] += runs[measure]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterator, Sequence
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import proof, record, workers
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.proof import (
     NOT_PROVEN,
@@ -49,6 +50,17 @@ class OwnTasks:
     def has_succeeded(self) -> bool:
         """Whether any task has succeeded during the command."""
         return any(runs.succeeded for name in self.latest for runs in self._runs(name).values())
+
+    def failures(self, is_ignored: Callable[[str], bool]) -> list[str]:
+        """A sentence for each task that has failed on the new workers, if none at all has succeeded there."""
+        new = sorted(workers.together(map(self._runs, self.latest.keys() - self.old)).items())
+        if any(runs.succeeded for _, runs in new):
+            return []
+        return [
+            f"`{task}` has run {counted(runs.ended, 'time')} without a success"
+            for task, runs in new
+            if runs.ended and not is_ignored(task)
+        ]
 
     def _judge(self, backlogs: Sequence[Backlog]) -> Iterator[Proof]:
         new = workers.together(map(self._runs, self.latest.keys() - self.old))

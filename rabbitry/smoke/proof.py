@@ -52,17 +52,19 @@ class Result:
     doubts: list[str] = field(default_factory=list)
     has_succeeded: bool | None = False
     """Whether a task of the application itself has succeeded; None if tasks end, and no record says how."""
+    failures: list[str] = field(default_factory=list)
+    """What became of the tasks of each application whose new workers have run some without any success."""
 
     @property
     def reason(self) -> str:
         return terminal_text.one_line("; ".join(shortened(dict.fromkeys(self.doubts), 2)))
 
-    def print_if_unproven(self) -> None:
-        """Print the command's last line, unless the workers are proven."""
+    def print_if_unproven(self, *more: str) -> bool:
+        """Print the command's last line, with `more` sentences, unless the workers are proven."""
         if self.doubts:
-            report.line(
-                "\n" + report.paint(f"not proven: {self.reason}; check later: ./inv status", "yellow")
-            )
+            said = "; ".join([f"not proven: {self.reason}", *more, "check later: ./inv status"])
+            report.line("\n" + report.paint(said, "yellow"))
+        return bool(self.doubts)
 
 
 def prove(
@@ -143,6 +145,7 @@ def _judge_own_tasks(
         raise Broken(refuted.reason, hint=HANGS)
     result.doubts += [one.reason for one in proofs if one.result == NOT_PROVEN]
     result.has_succeeded = tasks.has_succeeded
+    result.failures += tasks.failures(clients.stack.alerts.ignores)
 
 
 # Seconds for which a broker may refuse the login before that counts as an error.

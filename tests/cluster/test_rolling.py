@@ -138,7 +138,6 @@ class TestHostByHost:
         before = rolls.starts()
         rolls.site.targets["w2"].write(BROKEN, "[Service]\nExecStartPre=/bin/false\n")
         rolls.site.targets["w2"].run("systemctl daemon-reload")
-        rolls.write(3)
         rolls.decide(stack_prefetch=5)
         with stream(Three(rolls.site), NAMES[0], PACE, rolls.found):
             said = rolls.inv("up", check=False)

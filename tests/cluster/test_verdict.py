@@ -84,11 +84,11 @@ class Shop:
     def settings(self):
         return self.site.targets["w3"].run("systemctl cat 'stack-worker-*'").out
 
-    def stays(self, **constants):
+    def stays(self, exit_codes=(0,), **constants):
         before = self.releases()
         self.write(**constants)
         said = self.inv("deploy")
-        assert said.rc == 0 and len(self.releases()) == 1 and self.releases() != before
+        assert said.rc in exit_codes and len(self.releases()) == 1 and self.releases() != before
         assert self.redis("HLEN", "rabbitry:outcomes:messages") == ["0"]
         return said.text
 
@@ -154,7 +154,8 @@ def test_unchanged_code_stays_where_failures_end_long_before_successes(shop):
 
 def test_a_good_release_stays_when_a_called_service_fails_meanwhile(shop):
     try:
-        assert "`shop.order` was not judged" in shop.stays(BEGINS_OUTAGE=True)
+        # A run that began before the outage may have succeeded.
+        assert "`shop.order` was not judged" in shop.stays((0, 4), BEGINS_OUTAGE=True)
     finally:
         shop.redis("SET", "service", "up")
 

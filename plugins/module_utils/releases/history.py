@@ -93,7 +93,8 @@ class Use(TypedDict):
 class InUse(TypedDict):
     """The release that an application runs on a host; `refused` are the checksums of the sources that were
     rolled back since, as in `Origin`. `earlier` has the names of all these releases if they are made by
-    `archive.digest`. `offer` is that of transfer.py, or "" on a host with AMPLE space.
+    `archive.digest`. `offer` is that of transfer.py, or "" on a host with AMPLE space. `dotenv` has `.env` if
+    the release has that file, which git may have tracked then, or not known at all.
     """
 
     release: str
@@ -101,6 +102,7 @@ class InUse(TypedDict):
     refused: list[str]
     earlier: list[str]
     offer: str
+    dotenv: list[str]
 
 
 class _Running(TypedDict, total=False):
@@ -159,6 +161,7 @@ class History:
         failed deployment, or the rollback that left it}.
 
         They failed or were rolled back since the last successful `up` or `deploy`, and are not in use now.
+        What `up` itself has taken back, it tries again: the fault may have been in a setting.
         """
         last_success = max(
             (
@@ -174,7 +177,12 @@ class History:
         successful = [deployment for deployment in self.uses[last_success:] if not deployment.failed]
         if successful and successful[-1].pair != successful[0].pair:
             refused |= {deployment.pair: following for deployment, following in pairwise(successful)}
-        return {pair: deployment for pair, deployment in refused.items() if pair != successful[-1].pair}
+        ups = {use.run for use in self.uses if use.by == "up" and use.run}
+        return {
+            pair: use
+            for pair, use in refused.items()
+            if pair != successful[-1].pair and use.by != "up" and use.run not in ups
+        }
 
     def begin(self, pair: Release, by: str, run: str = "") -> None:
         """Record that a release with its environment (`pair`) is in use from now on, unless it is already.
@@ -285,8 +293,14 @@ def in_use(home: str) -> InUse | None:
     checksums = [use.origin["checksum"] for use in history.uses if use.pair in refused]
     earlier = [] if note.get("named_by_manifest") else [pair.release for pair in (current.pair, *refused)]
     offer = transfer.offer(history.home) if shutil.disk_usage(home).free < AMPLE else ""
+    dotenv = [path.name for path in Path(home, "current").glob(".env")]
     return InUse(
-        release=current.release, origin=current.origin, refused=checksums, earlier=earlier, offer=offer
+        release=current.release,
+        origin=current.origin,
+        refused=checksums,
+        earlier=earlier,
+        offer=offer,
+        dotenv=dotenv,
     )
 
 

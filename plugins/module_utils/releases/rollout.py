@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import socket
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -26,7 +27,7 @@ from .trial import TasksFail, Trial
 from .worker_check import Application, is_flower, is_program, is_worker
 
 WORKERS, OTHERS, ALL = "workers", "others", "all"
-# `up` does not roll back: a release that fails stays in use, and the next `up` continues with it.
+# `up` also changes settings, so it goes back only from a new release to one that works with them.
 UP = "up"
 
 
@@ -62,6 +63,8 @@ class Rollout:
     removed: list[str] = field(default_factory=list)
     failed_before: list[str] = field(default_factory=list)
     """The programs that failed before the switch. The release is not rolled back because of them."""
+    switched: str = ""
+    """`home`, once it is known that there is a way back."""
 
     def services(self, part: str = ALL) -> list[Service]:
         """The application's services in start order; `part` selects `workers`, `others` or `all`.
@@ -90,7 +93,7 @@ class Rollout:
         selects: workers, others or all. Returns whether anything changed.
 
         Raises DeploymentError when the pair is not on this host, cannot be imported, or does not work; the
-        previous pair is then in use again, except after `up`. A seal on the host is renewed as it was.
+        previous pair is then in use again, if there is a way back. A seal on the host is renewed as it was.
         """
         with alone_in(self.home):
             return self._put(pair, part)
@@ -101,21 +104,21 @@ class Rollout:
             missing = f"release {pair.release[:SHORT]} with environment {pair.venv[:SHORT]}"
             raise DeploymentError(f"{missing} is not on {socket.gethostname()}", "./inv deploy --list")
         sealed, services = seal.current(self.ledgers), self.services(part)
-        if self.by != UP:
-            programs = filter(is_program, services)
+        if self.by != UP or (before != pair and self._still_works(before)):
+            self.switched, programs = str(self.home), filter(is_program, services)
             self.failed_before = [one.name for one in programs if self.rolling.is_failing(one)]
         if before != pair:
             if self.by == "rollback":
                 self.rolling.notes += self._undo_changes(pair)
                 self._try(pair)
-                # `deploy` goes back under its own name.
+                # A deployment goes back under its own name.
                 if self.run and any(
-                    (use.by, use.run) == ("deploy", self.run) for use in History(self.home).uses
+                    use.run == self.run for use in History(self.home).uses if use.by != self.by
                 ):
                     self._refuse([one for one in services if is_worker(one) and not self.rolling.is_due(one)])
             with seal.resealed_afterwards(self.ledgers):
                 self._switch_to(pair, History(self.home))
-        trial = self.trial if before != pair and part != OTHERS else None
+        trial = self.trial if self.switched and before != pair and part != OTHERS else None
         failed = self._replace_on_trial(services, trial, before, pair) if trial else self._replace(services)
         if failed:
             self._roll_back(pair, failed, sealed)
@@ -157,6 +160,13 @@ class Rollout:
         if application.module:
             python = venv / "bin" / "python"
             import_check(application.module, release, python, application.user, application.environment_file)
+
+    def _still_works(self, pair: Release) -> bool:
+        with suppress(DeploymentError):
+            if pair.is_there(self.home):
+                self._try(pair)
+                return True
+        return False
 
     def _switch_to(self, pair: Release, deployments: History) -> None:
         ledger = Ledger(self.owner, self.ledgers)
@@ -230,13 +240,13 @@ class Rollout:
     def _roll_back(self, pair: Release, failed: Failed, sealed: Mapping[str, str]) -> None:
         """After a service has `failed` under the new release and environment (`pair`), return to the earlier
         ones, and raise DeploymentError with the reason. `sealed` is the host's record of its last completed
-        run, which is restored. `up` only raises.
+        run, which is restored.
         """
         fault = failed.fault
         unseal(self.ledgers)
         deployments = History(self.home)
         current = deployments.current
-        if self.by == UP or current is None or (current.by, current.run) != (self.by, self.run):
+        if not self.switched or current is None or (current.by, current.run) != (self.by, self.run):
             raise DeploymentError(fault.message, fault.hint, fault.log)
         deployments.fail(failed.reason or fault.message)
         previous = deployments.current.pair if deployments.current else Release("", "")

@@ -217,8 +217,7 @@ class Trial:
         where = _where(service)
         for task, (before, now) in verdict.slowdowns(look).items():
             message = f"`{task}` is slower {where}: a run takes {brief(now)} (before: {brief(before)})"
-            hint = "./inv rollback   # if you did not expect that"
-            self.notes.append({"message": message, "hint": hint, "subject": f"slower {task}"})
+            self.notes.append({"message": message, "hint": "./inv tasks", "subject": f"slower {task}"})
         if verdict.outages:
             message = f"{some_names(sorted(verdict.outages))} was not judged {where}: "
             message += "it fails or hangs, but it does so with the old release too"
@@ -226,8 +225,7 @@ class Trial:
             self.notes.append({"message": message, "hint": "./inv tasks --failed", "subject": subject})
         for doubt in verdict.doubts[:1]:
             message = f"{_sentence(doubt, service, verdict, look)}: too few for a verdict"
-            hint = "./inv tasks --failed   # or: ./inv rollback"
-            self.notes.append({"message": message, "hint": hint, "kind": IN_DOUBT})
+            self.notes.append({"message": message, "hint": "./inv tasks --failed", "kind": IN_DOUBT})
 
     def run_smoke_tasks(self, service: Service) -> None:
         """Send the inventory's smoke tasks one after another; raises TasksFail for the first that fails.

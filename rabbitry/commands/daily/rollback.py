@@ -6,15 +6,13 @@ from rabbitry import report, terminal_text
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.hosts import releases
+from rabbitry.hosts.attempt import KILLED
 from rabbitry.hosts.releases import new_run, targets
 from rabbitry.hosts.way_back import WayBack, releases_after
 from rabbitry.smoke import programs
 from rabbitry.smoke.proof import prove
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
-
-# The exit code when the release is in use, and tasks were killed for it.
-KILLED = 3
 
 
 def rollback(
@@ -48,7 +46,8 @@ def rollback(
         staying = back.commands_that_stay(releases_after(before, pairs))
         back.go(pairs, before)
         if back.lost:
-            raise StackError.of([*back.lost_hosts(), *progress.faults, *staying])
+            faults = [*back.lost_hosts(), *progress.faults, *staying]
+            raise StackError.of(faults, ending=releases.where_each_runs(environment, stack))
         running = Stack.load(environment.stack).only(stack.app.name)
         prove(environment, running, progress)
         pages = programs.check(environment, running, progress)

@@ -22,19 +22,22 @@ from rabbitry.dev_shared import dev_lock
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
-from rabbitry.hosts import unchanged
+from rabbitry.hosts import releases, unchanged
+from rabbitry.hosts.attempt import Attempt
+from rabbitry.hosts.way_back import WayBack
+from rabbitry.messages import trial
 from rabbitry.projects import default_logins as logins_setting
 from rabbitry.projects import membership, shared_servers
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile
 from rabbitry.smoke import programs
-from rabbitry.smoke.proof import prove
 from rabbitry.stack import abilities, last_up, secrets
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
 # The variables that the options give to the playbook.
 Variables = Mapping[str, object]
+KEEPS_RELEASES = {"rabbitry_keeps_releases": True}
 
 
 def up(
@@ -54,6 +57,9 @@ def up(
     any_commit: bool = False,
 ) -> None:
     """Set up or change the stack as the inventory declares it.
+
+    Changed code is judged and taken back as by `deploy`. The exit code is 4 when the new workers have run
+    tasks without any success.
 
     --check, -c: only show what would change
     --full, -f: run every step, even where nothing has changed
@@ -100,14 +106,22 @@ def up(
     if new_passwords:
         secrets.forget(environment)
     is_first = not environment.in_use.exists()
-    pages: list[Finding] = []
+    attempt, pages = Attempt(environment, releases.new_run(), verbose=verbose), list[Finding]()
     if servers_only:
         _set_up_servers(environment, extra, logins, verbose=verbose)
     else:
-        pages = _set_up_stack(environment, extra, logins, adds_rabbitmq=adds_rabbitmq, verbose=verbose)
+        try:
+            pages = _set_up_stack(attempt, extra, logins, adds_rabbitmq=adds_rabbitmq)
+        except StackError as error:
+            if not attempt.switches or error.exit_code == playbooks.INTERRUPTED:
+                raise
+            raise _go_back(attempt, extra, error) from error
     if is_first and connect.broker_here(membership.own_part(environment)):
         report.warnings(own_shell.advice(own_shell.look()))
     programs.print_pages(pages)
+    attempt.give_verdict(
+        [line for part in _switched(attempt) for line in releases.where_each_runs(environment, part)]
+    )
     if watch:
         _watch_code(environment, is_mounted=mounts_code)
 
@@ -118,17 +132,19 @@ def up_without_code(environment: Environment) -> None:
         up(environment)
         return
     servers.refuse_beside_dev(environment, "up", builds=True)
-    extra = {"rabbitry_keeps_releases": True}
-    programs.print_pages(_set_up_stack(environment, extra, None, adds_rabbitmq=False, verbose=False))
+    attempt = Attempt(environment, "")
+    programs.print_pages(_set_up_stack(attempt, KEEPS_RELEASES, None, adds_rabbitmq=False))
+    attempt.result.print_if_unproven()
 
 
 def _set_up_stack(
-    environment: Environment, extra: Variables, logins: bool | None, *, adds_rabbitmq: bool, verbose: bool
+    attempt: Attempt, extra: Variables, logins: bool | None, *, adds_rabbitmq: bool
 ) -> list[Finding]:
     """Change the hosts unless they are as declared, check the services, and print the addresses.
 
     Returns the findings about the programs' pages.
     """
+    environment, verbose = attempt.environment, attempt.verbose
     if logins:
         report.note(logins_setting.WHO)
     with (
@@ -142,20 +158,42 @@ def _set_up_stack(
             record_start()
             run = None
         else:
-            run = _change_hosts(environment, extra, progress, record_start)
+            run = _change_hosts(attempt, extra, progress, record_start)
         stack = membership.own_part(environment)
-        warnings = [*run.notes, *_find_application_warnings(environment, stack)] if run else []
-        result = prove(environment, stack, progress)
+        attempt.notes = [*run.notes, *_find_application_warnings(environment, stack)] if run else []
+        attempt.send_test_tasks(stack, progress)
     # The hosts are as declared now, and `status` reports a program by itself: so no failed `up` is recorded.
     with report.progress(verbose) as progress:
-        pages = programs.check(environment, _within_limit(stack, extra), progress)
+        pages = attempt.check_programs(_within_limit(stack, extra), progress)
 
     addresses.show(environment, stack, run.log if run else None, verbose=verbose)
     if run and extra.get("rabbitry_upgrade"):
         addresses.show_package_moves(run.answers)
-    report.warnings(warnings)
-    result.print_if_unproven()
+    report.warnings(trial.once_for_each_task(attempt.notes))
     return pages
+
+
+def _switched(attempt: Attempt) -> list[Stack]:
+    """The stack with each one of the applications that have got a new release."""
+    homes = {switch.switched for switch in attempt.switches}
+    parts = membership.own_part(attempt.environment).per_app() if homes else ()
+    return [part for part in parts if part.app.home in homes]
+
+
+def _go_back(attempt: Attempt, extra: Variables, error: StackError) -> StackError:
+    """Take the new releases back, and then apply the rest of the inventory. Returns the error to report."""
+    with report.progress(attempt.verbose) as progress:
+        for part in reversed(_switched(attempt)):
+            error = attempt.go_back(
+                WayBack(attempt.environment, part, attempt.run, progress, fits=False), error
+            )
+        if not any(fault.kind in ("no_way_back", "unreachable") for fault in error.faults):
+            try:
+                with last_up.recorded(attempt.environment) as record_start:
+                    _change_hosts(attempt, {**extra, **KEEPS_RELEASES}, progress, record_start)
+            except StackError as later:
+                return StackError.of([*error.faults, *later.faults], later.exit_code, error.ending)
+    return error
 
 
 def _within_limit(stack: Stack, extra: Variables) -> Stack:
@@ -258,18 +296,19 @@ def _given(**options: object) -> Variables:
 
 
 def _change_hosts(
-    environment: Environment, extra: Variables, progress: Progress, record_start: Callable[[], None]
+    attempt: Attempt, extra: Variables, progress: Progress, record_start: Callable[[], None]
 ) -> playbooks.Run:
     """Bring the hosts to what the inventory declares, and record that for the next `up`."""
+    environment, listen = attempt.environment, attempt.listener(progress)
 
     def hear(event: Event) -> None:
         record_start()
         import_meanwhile()
-        progress.hear(event)
+        listen(event)
 
     began = time.time()
     with shared_servers.changing(environment, progress), membership.joining(environment):
-        run = _play(environment, {**extra, servers.SERVERS_ONLY: False}, hear)
+        run = _play(environment, {**extra, servers.SERVERS_ONLY: False, "rabbitry_run": attempt.run}, hear)
     unchanged.remember(environment, began, unchanged.HOST)
     return run
 

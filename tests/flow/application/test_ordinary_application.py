@@ -172,6 +172,7 @@ def test_a_task_that_is_killed_is_named_with_an_exit_code(shop: Checkout) -> Non
 @on_one_host
 def test_children_that_start_slowly_are_not_blamed_on_memory(shop: Checkout) -> None:
     edit(shop, SLOW_CHILDREN)
+    shop.inv("down", seconds=LONG)  # so that `up` has nothing to go back to
     shop.inv("up", seconds=LONG, check=False)
     python(shop, "[shop.version.delay() for _ in range(4)]")
     wait_until(lambda: "UP message" in shop.inv("logs", "worker").out, SOON, "a new child is killed")

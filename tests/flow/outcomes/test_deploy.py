@@ -89,13 +89,14 @@ def test_a_release_whose_every_task_raises_is_taken_back(shop):
         and failed["kept"] == failed["failed"]
     )
     assert (
-        said.text.count("error:") == said.text.count("hint:") == 1 and "--again" in said.err.splitlines()[-2]
+        said.text.count("error:") == said.text.count("hint:") == 1 and "--again" in said.err.splitlines()[-4]
     )
     assert (
         "did not work on localhost, and was rolled back" in said.text
         and "web1" not in said.text.partition("error:")[2]
     )
-    assert len(said.text.splitlines()) <= 25, said
+    assert len(said.text.splitlines()) <= 26, said
+    assert said.err.splitlines()[-1] == f"release {before[:8]} runs on localhost"
     uses = json.loads(shop.checkout.host.read("/opt/rabbitry/history.json"))["uses"]
     assert failed["latest"]["release"] == uses[-1]["release"] and "NameError" in uses[-1]["failed"]
     seconds = failed["latest"]["time"] - uses[-1]["since"]
@@ -140,11 +141,8 @@ def test_smoke_tasks_must_succeed_in_deploy_and_in_smoke(shop):
     assert "+ The smoke task succeeds: shop.check" in shop.inv("smoke").out
 
 
-def test_the_playbook_alone_takes_it_back_too_and_the_option_keeps_it(shop):
+def test_the_option_keeps_a_failing_release_but_does_not_call_it_a_success(shop):
     before = shop.release()
     shop.write(9, *MISSPELT)
-    words = ".venv/bin/ansible-playbook -i inventory/local.yml playbooks/deploy.yml -e rabbitry_app=app"
-    said = shop.checkout.host.run(words, cwd=CLONE, env={"LANG": "C.UTF-8"}, seconds=400, check=False)
-    assert said.rc and "was rolled back" in said.text and shop.release() == before, said
-    shop.inv("deploy", "--despite-failures")
-    assert shop.release() != before
+    said = shop.inv("deploy", "--despite-failures", check=False)
+    assert said.rc == 4 and shop.release() != before, said

@@ -171,3 +171,24 @@ def test_a_restarted_worker_may_warm_up_too(monkeypatch, first, result, has_warm
     site.pause(70)
     assert deployment.last_check(began) == [result]
     assert ("overdue" in site.first_line()) is (result == REFUTED)
+
+
+@pytest.mark.parametrize(
+    ("states", "is_ignored", "is_named"),
+    [
+        ([], False, False),
+        (["FAILURE", "RETRY"], False, True),
+        (["FAILURE", "FAILURE"], True, False),
+        (["FAILURE", "SUCCESS"], False, False),
+    ],
+)
+def test_the_last_check_names_tasks_that_have_run_without_any_success(
+    monkeypatch, states, is_ignored, is_named
+):
+    site = Site(monkeypatch)
+    site.start()
+    for state in states:
+        site.send(1, lambda *_, state=state: Run(0.01, state, "KeyError" * (state != "SUCCESS")))
+    site.pause(3)
+    found = OwnTasks(site.redis, 10, lambda _: False).failures(lambda _: is_ignored)
+    assert [line.endswith("without a success") for line in found] == [True] * is_named

@@ -19,7 +19,6 @@ if TYPE_CHECKING:
     from ...arguments.release import ReleaseArguments
     from ...arguments.rollout import RolloutArguments
     from ..history import InUse
-    from ..trial import Judged
 
 
 class StepResult(TypedDict, total=False):
@@ -40,9 +39,6 @@ class StepResult(TypedDict, total=False):
     venv: str
     report: Mapping[str, object]
     import_seconds: float
-    # Of `switch`.
-    judged: dict[str, Judged]
-    failed_before: list[str]
 
 
 class Locked(TypedDict):

@@ -33,31 +33,55 @@ class Switched(TypedDict):
     faults: list[dict[str, str]]
     judged: dict[str, Judged]
     failed_before: list[str]
+    switched: str
 
 
 def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
     """Switch the services to the release, or with `check` only return whether anything would change. Raises
     HintedError with all `faults` when the release does not work.
     """
+    home, by = Path(params["home"]), params["by"]
     application = Application(params["module"], params["user"], params["environment_file"])
-    remote = Remote(application, Path(params["home"]))
-    handover = Handover(supervisor.control(), remote, gives_back=params["by"] == "rollback")
+    remote = Remote(application, home)
+    handover = Handover(supervisor.control(), remote, gives_back=by == "rollback")
     rolling = Rolling(handover, params["deadline"])
+    release = (
+        Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
+    )
+    trial = Trial(remote, params["outcomes"], [*map(SmokeTask.of, params["smoke_tasks"])])
+    rollout = Rollout(home, application, rolling, params["keep"], params["owner"], by, params["run"])
+    rollout.trial = None if by == "rollback" or params["despite_failures"] else trial
     try:
-        result = _switch(params, application, rolling, check)
+        changed = rollout.predict(release, params["part"]) if check else rollout.put(release, params["part"])
     except DeploymentError as error:
         remote.end()
-        faults = [fault.as_dict() for fault in _faults_of(error, params["by"])]
-        faults += [*(worker.fault() for worker in handover.killed), *_not_restarted(params["later"])]
-        raise HintedError(str(error), faults=faults, notes=rolling.notes) from error
+        faults = [fault.as_dict() for fault in _faults_of(error, by)]
+        faults += [worker.fault() for worker in handover.killed]
+        faults += [] if isinstance(error, TakenBack) else _not_restarted(params["later"])
+        raise HintedError(
+            str(error), faults=faults, notes=rolling.notes, switched=rollout.switched
+        ) from error
     # After any other error the process goes on, so that no worker is left without its queues.
     remote.end()
-    return result
+    killed = [worker.fault() for worker in handover.killed]
+    return {
+        "changed": changed,
+        "hostname": socket.gethostname(),
+        "release": release.release,
+        "venv": release.venv,
+        "replaced": rollout.replaced,
+        "remarks": removal(rollout.owner, rollout.removed),
+        "notes": rolling.notes + trial.notes + (killed if by == UP else []),
+        "faults": killed,
+        "judged": trial.judged,
+        "failed_before": rollout.failed_before,
+        "switched": rollout.switched,
+    }
 
 
 def _faults_of(error: DeploymentError, by: str) -> list[Fault]:
-    """The error as faults for the command `by`. `deploy` itself says what runs, once all hosts are back."""
-    if isinstance(error, TakenBack) and by == "deploy":
+    """The error as faults for the command `by`. A deployment says what runs once all hosts are back."""
+    if isinstance(error, TakenBack) and by != "rollback":
         return [
             Fault(error.fault.message, error.hint, tuple(error.log)),
             *([error.harm] if error.harm else []),
@@ -75,37 +99,3 @@ def _not_restarted(later: list[str]) -> list[dict[str, str]]:
     message = f"nothing was restarted on {', '.join(later)} yet"
     hint = "./inv up   # continues with them, once the host that failed is repaired"
     return [{"message": message, "hint": hint}]
-
-
-def _switch(params: RolloutArguments, application: Application, rolling: Rolling, check: bool) -> Switched:
-    home, handover = Path(params["home"]), rolling.handover
-    release = (
-        Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
-    )
-    smoke_tasks = [*map(SmokeTask.of, params["smoke_tasks"])]
-    trial = Trial(handover.remote, params["outcomes"], smoke_tasks)
-    is_on_trial = params["by"] == "deploy" and not params["despite_failures"]
-    rollout = Rollout(
-        home,
-        application,
-        rolling,
-        keep=params["keep"],
-        owner=params["owner"],
-        by=params["by"],
-        run=params["run"],
-        trial=trial if is_on_trial else None,
-    )
-    changed = rollout.predict(release, params["part"]) if check else rollout.put(release, params["part"])
-    killed = [worker.fault() for worker in handover.killed]
-    return {
-        "changed": changed,
-        "hostname": socket.gethostname(),
-        "release": release.release,
-        "venv": release.venv,
-        "replaced": rollout.replaced,
-        "remarks": removal(rollout.owner, rollout.removed),
-        "notes": rolling.notes + trial.notes + (killed if params["by"] == UP else []),
-        "faults": killed,
-        "judged": trial.judged,
-        "failed_before": rollout.failed_before,
-    }

@@ -14,6 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin imp
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, reads, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy as preflight
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import source_checks
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import checksums
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import sources
 
@@ -22,6 +23,7 @@ from rabbitry.ansible import host_lock
 from rabbitry.connections.connection import Connection
 from rabbitry.errors import Crash, Fault, StackError, not_reached
 from rabbitry.hosts import code_deploy, unchanged
+from rabbitry.hosts.attempt import Attempt
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.unit.shared.projects.sources import Clone
@@ -30,6 +32,7 @@ from tests.unit.shared.stack.stack_document import document
 GROUPS = {"mq": ["brokers"], "web1": ["workers", "scheduler"], "web2": ["workers"]}
 REPORT = {"tasks": {"tasks.add": {}}}
 SMOKE = [{"name": "tasks.add"}]
+OF_INVENTORY = {"environment": {"TOKEN": "hunter2"}, "database_url": "", "django_settings": ""}
 NOTE = Fault("the disk is almost full")
 
 
@@ -49,12 +52,13 @@ class Site:
         data["hosts"] = [{**data["hosts"][0], "name": name, "groups": own} for name, own in groups.items()]
         self.environment.stack.write_text(json.dumps(data))
         (state / "applications.json").write_text(json.dumps({"app": {"report": REPORT}}))
-        app = {"name": "", "label": "app", "source": str(self.source), "module": "tasks"}
+        app = {"name": "", "label": "app", "source": str(self.source), "module": "tasks", "exclude": []}
         packages = preflight.packages_checksum(sources(app, {"stack_state_dir": str(state)}, str, COLLECTION))
 
         def host(name: str) -> dict:
             record = {
                 "app": app,
+                "checked": source_checks.subject({**app, **OF_INVENTORY}, {}),
                 "packages": packages,
                 "source_variables": {},
                 "release": {"commands": commands * (name == "web1")},
@@ -73,18 +77,16 @@ class Site:
         usual = {
             "lock": {"in_use": None, "offer": ""},
             "build": {"changed": True, "digest": "new", "venv": "same", "report": REPORT},
-            "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}, "failed_before": []},
+            "switch": {"changed": True, "judged": {"tasks.add": {"ended": 1}}, "switched": "/opt"},
         }
         answer = self.answers.get((call.function, connection.host.name), usual.get(call.function))
         if isinstance(answer, BaseException):
             raise answer
         return answer
 
-    def deploy(self, **options: bool) -> code_deploy.Outcome:
-        stack = Stack.load(self.environment.stack)
-        return code_deploy.deploy(
-            self.environment, stack, "run-1", report.Progress(), despite_failures=False, **options
-        )
+    def deploy(self, **options: bool) -> bool:
+        stack, self.attempt = Stack.load(self.environment.stack), Attempt(self.environment, "run-1")
+        return code_deploy.deploy(self.attempt, stack, report.Progress(), **options)
 
     def given(self, function: str) -> list[tuple[str, dict]]:
         return [(host, given.get("params", given)) for name, host, given in self.calls if name == function]
@@ -113,8 +115,8 @@ def make(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
 
 def test_workers_come_host_by_host_then_beat_and_the_last_has_the_smoke_tasks(make) -> None:
     site = make()
-    outcome = site.deploy()
-    assert outcome.is_done and outcome.notes == [NOTE] and outcome.switched.keys() == {"web1", "web2"}
+    assert site.deploy() and site.attempt.notes == [NOTE]
+    assert [one.host for one in site.attempt.switches if one.judged][:2] == ["web1", "web2"]
     assert site.steps() == ["lock", "build", "switch", "finish"]
     assert {host for host, _ in site.given("lock")} == {*GROUPS}
     assert {host for host, _ in site.given("build")} == {"web1", "web2"}
@@ -164,20 +166,30 @@ def test_commands_run_once_and_after_every_build(make) -> None:
 def test_more_than_code_is_left_to_the_playbook_before_a_host_is_locked(make, change) -> None:
     site = make()
     change(site)
-    assert site.deploy() == code_deploy.Outcome(is_done=False) and not site.calls
+    assert not site.deploy() and not site.calls
+
+
+def test_the_source_is_checked_as_by_preflight(make, monkeypatch) -> None:
+    site = make()
+    (site.source / ".env").write_text("DATABASE_URL=postgres://localhost/shop")
+    assert site.deploy() and "names a database in DATABASE_URL" in site.attempt.notes[-1].message
+    assert "hunter2" not in (site.environment.state / run_record.NAME).read_text()
+    site.calls.clear()
+    unchanged.remember(site.environment, time.time() + 10, unchanged.ALL_BUT_SOURCES)
+    monkeypatch.setattr(source_checks, "judge", lambda *_: site.calls.append("judged") or ([NOTE], []))
+    assert not site.deploy() and site.calls == ["judged"]
 
 
 def test_a_busy_host_is_left_to_the_playbook_before_any_build(make) -> None:
     site = make()
     site.answers["lock", "mq"] = None
-    assert not site.deploy().is_done and site.steps() == ["lock", "free"]
+    assert not site.deploy() and site.steps() == ["lock", "free"]
 
 
 def test_a_new_task_is_left_to_the_playbook_before_the_commands_and_keeps_its_warnings(make) -> None:
     site = make(commands=("migrate",))
     site.answers["build", "web2"] = {"changed": True, "report": {"tasks": {}}, "notes": ["no worker has it"]}
-    outcome = site.deploy()
-    assert (outcome.is_done, outcome.notes) == (False, [Fault("no worker has it")])
+    assert not site.deploy() and site.attempt.notes == [Fault("no worker has it")]
     assert site.steps() == ["lock", "build", "free"] and len(site.given("build")) == 2
 
 
@@ -214,7 +226,7 @@ def test_an_interruption_frees_the_hosts(make) -> None:
 
 @pytest.mark.parametrize("count", [0, 1, 2, 19, 20, 45])
 def test_the_turns_are_those_of_the_playbook(count: int) -> None:
-    plays = yaml.safe_load((COLLECTION / "playbooks/deploy.yml").read_text())
+    plays = yaml.safe_load((COLLECTION / "playbooks/steps/replace_workers.yml").read_text())
     first, later = next(play["serial"] for play in plays if play["name"] == "Workers")
     hosts = list(range(count))
     turns = list(code_deploy.turns(hosts))
@@ -226,18 +238,16 @@ def test_the_turns_are_those_of_the_playbook(count: int) -> None:
 def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> None:
     site = make()
     commit = Clone.at(site.source).commit()
-    running = origin_of(
-        {"commit": "f" * 40, "source": "/home/ann/shop", "checksum": "x", "ignored": [".env"]}
-    )
+    running = origin_of({"commit": "f" * 40, "source": "/home/ann/shop", "checksum": "x"})
     site.answers["lock", "web2"] = {
-        "in_use": {"release": "a" * 16, "origin": running, "refused": [], "earlier": []},
+        "in_use": {"release": "a" * 16, "origin": running, "refused": [], "earlier": [], "dotenv": []},
         "offer": "",
     }
     with pytest.raises(StackError, match=r"ffffffff.* runs on web2") as caught:
         site.deploy()
     assert caught.value.faults[0].kind == "other_commit"
     assert "--any-commit" in caught.value.hint and site.steps() == ["lock", "free"]
-    assert "lacks `.env`" in site.deploy(any_commit=True).notes[-1].message
+    assert site.deploy(any_commit=True)
     assert "replaces release aaaaaaaa" in capsys.readouterr().err
     assert {given["origin"]["commit"] for _, given in site.given("build")} == {commit}
 
@@ -246,7 +256,7 @@ def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> N
 def test_a_crash_leaves_the_work_to_the_playbook_only_before_the_build(make, error) -> None:
     site = make()
     site.answers = {("lock", "web1"): error}
-    assert not site.deploy().is_done and site.steps() == ["lock", "free"]
+    assert not site.deploy() and site.steps() == ["lock", "free"]
     site.answers = {("switch", "web1"): error}
     with pytest.raises((KeyError, StackError)):
         site.deploy()

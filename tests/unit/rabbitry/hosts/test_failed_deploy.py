@@ -66,7 +66,7 @@ def screen(environment, site, monkeypatch, capsys):
     return deployed
 
 
-def test_one_error_has_the_cause_the_commit_what_runs_and_the_command_for_the_failed_tasks(screen):
+def test_one_error_has_the_cause_the_commit_and_the_command_for_the_failed_tasks(screen):
     assert screen(CAUSE, COUNT).splitlines() == [
         f"error: {WHY}",
         "",
@@ -74,7 +74,6 @@ def test_one_error_has_the_cause_the_commit_what_runs_and_the_command_for_the_fa
         "    KeyError: 'gross'",
         "",
         "  release bbbbbbbb (main@22222222) did not work on web2, and was rolled back",
-        "  release aaaaaaaa (main@11111111) runs on web1, web2",
         "  until the rollback was complete, 3 runs had an error; their tasks are saved",
         "",
         "hint: ./inv tasks --failed bbbbbbbb-eeeeeeee --again",
@@ -84,12 +83,12 @@ def test_one_error_has_the_cause_the_commit_what_runs_and_the_command_for_the_fa
 
 @pytest.mark.parametrize("verbose", [False, True])
 def test_only_the_cause_says_failed(environment, site, monkeypatch, capsys, verbose):
-    def fail(attempt, **_):
-        attempt.progress.hear(Play("Workers"))
-        attempt.progress.hear(Result("web2", "Restart the workers", "failed", 0, "", "", (), (CAUSE,)))
+    def fail(_, __, progress, **___):
+        progress.hear(Play("Workers"))
+        progress.hear(Result("web2", "Restart the workers", "failed", 0, "", "", (), (CAUSE,)))
         raise StackError.of([CAUSE])
 
-    monkeypatch.setattr(deploy._Attempt, "build_and_switch", fail)
+    monkeypatch.setattr(deploy, "_put_in_use", fail)
     with pytest.raises(StackError):
         deploy.deploy(environment, verbose=verbose)
     progress = capsys.readouterr().err

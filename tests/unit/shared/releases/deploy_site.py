@@ -14,7 +14,8 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kep
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily import deploy, rollback
 from rabbitry.errors import Fault, StackError, not_reached
-from rabbitry.hosts import releases, way_back
+from rabbitry.events import Result
+from rabbitry.hosts import attempt, releases, way_back
 from rabbitry.hosts.releases import ReleaseHistory
 from rabbitry.messages import trial
 from rabbitry.smoke import proof
@@ -45,7 +46,7 @@ class Site:
         self.ready: dict[str, int] = {}
         self.said, self.result, self.notes = "", proof.Result(), ()
         self.redis, self.judged, self.commands, self.reports = FakeRedis(), {}, {}, {}
-        self.celery = {}
+        self.celery, self.home = {}, "/opt/rabbitry"
         self.dies, self.failing, self.failed_before = "", [], {}
 
     def run(self, playbook: str, environment: Environment, **options: Any) -> playbooks.Run:
@@ -70,11 +71,12 @@ class Site:
             for name, pair in extra["rabbitry_pairs"].items():
                 self.told[name] = told(*self.told[name]["uses"], use(pair, "rollback", extra["rabbitry_run"]))
         notes = Fault("undid changes made by hand"), Fault("stays at release", kind="needs_deploy")
-        answers = {
-            host: {"judged": self.judged.get(host, {}), "failed_before": self.failed_before.get(host, [])}
-            for host in {*self.judged, *self.failed_before}
-        }
-        return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes), answers)
+        for host in self.told:
+            seen = {"judged": self.judged.get(host, {}), "failed_before": self.failed_before.get(host, [])}
+            options["listen"](
+                Result(host, "Restart", "changed", 0, "", "", (), (), switched=self.home, **seen)
+            )
+        return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes))
 
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
         if call.function == "celery_of":
@@ -105,7 +107,7 @@ def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     monkeypatch.setattr(rollback, "new_run", lambda: "run-1")
     monkeypatch.setattr(deploy, "new_run", lambda: "run-1")
     monkeypatch.setattr(releases, "host_states", made.host_states)
-    for module in (rollback, deploy):
+    for module in (rollback, attempt):
         monkeypatch.setattr(module, "prove", made.prove)
     monkeypatch.setattr(way_back.WayBack, "_ask", made.ask)
     monkeypatch.setattr(trial, "open_clients", lambda *_, **__: nullcontext([None]))

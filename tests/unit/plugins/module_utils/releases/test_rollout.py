@@ -193,7 +193,31 @@ def test_what_is_in_use_is_not_taken_back_for_a_worker_that_fails_later(machine:
     assert Release.linked(machine.home) == B
 
 
-def test_up_takes_nothing_back_and_goes_on_from_there(machine: Machine) -> None:
+def test_up_takes_a_new_release_back_and_tries_it_again(machine: Machine) -> None:
+    machine.lacks = lambda service, release: Lack("is ill") if (service, release) == ("two", "b") else None
+    assert "release b was rolled back" in str(refused(machine.rollout("1", by="up"), B))
+    assert Release.linked(machine.home) == A and not History(machine.home).refused
+    machine.lacks = lambda service, release: None
+    machine.rollout("2", by="up").put(B, "workers")
+    machine.rollout("2", by="rollback").put(A, "workers")
+    assert not History(machine.home).refused
+
+
+def test_up_does_not_go_back_for_a_setting(machine: Machine) -> None:
+    machine.rollout("", by="up").put(B, "workers")
+    machine.define("celery_worker", ("one", ["/bin/celery", "worker", "-Q", "other"]))
+    machine.hand.stop(machine.rollout().services()[:1])
+    machine.lacks = lambda service, release: Lack("is ill")
+    attempt = machine.rollout("", by="up")
+    assert "rolled back" not in str(refused(attempt, B))
+    assert Release.linked(machine.home) == B and not attempt.switched
+
+
+def test_up_goes_on_with_a_release_whose_predecessor_cannot_be_imported_any_more(machine, monkeypatch):
+    def fail(*_):
+        raise DeploymentError("it has no module `shop`")
+
+    monkeypatch.setattr(Rollout, "_try", fail)
     machine.lacks = lambda service, release: Lack("is ill") if (service, release) == ("two", "b") else None
     error = refused(machine.rollout("", by="up"), B)
     assert "is ill" in str(error) and "rolled back" not in str(error)

@@ -27,10 +27,14 @@ __all__ = ["environment", "site"]
 MINE = {"rabbitry_app": "app", "rabbitry_run": "run-1"}
 
 
-def refused(environment: Environment, verb: Any, *words: str, **options: Any) -> tuple[Fault, ...]:
+def failure(environment: Environment, verb: Any = deploy.deploy, *words: str, **options: Any) -> StackError:
     with pytest.raises(StackError) as caught:
         verb(environment, *words, **options)
-    return caught.value.faults
+    return caught.value
+
+
+def refused(environment: Environment, verb: Any, *words: str, **options: Any) -> tuple[Fault, ...]:
+    return failure(environment, verb, *words, **options).faults
 
 
 def test_a_deployment_tells_what_was_and_is_in_use(
@@ -39,7 +43,7 @@ def test_a_deployment_tells_what_was_and_is_in_use(
     deploy.deploy(environment)
     assert site.ran == [("deploy", MINE)]
     out, err = capsys.readouterr()
-    assert "web2  aaaaaaaa  bbbbbbbb" in out
+    assert "web2  aaaaaaaa  bbbbbbbb" in out and out.endswith("\nrelease bbbbbbbb runs on web1, web2\n")
     assert "note: undid changes made by hand" in err and "stays at release" not in err
 
 
@@ -66,18 +70,18 @@ def test_what_works_on_one_host_goes_back_when_it_does_not_on_another(
     environment: Environment, site: Site
 ) -> None:
     site.breaks = "web2"
-    (fault,) = refused(environment, deploy.deploy)
-    lines = ("  last line", "", "release bbbbbbbb was rolled back", "release aaaaaaaa runs on web1, web2")
-    assert fault == Fault("release does not work", "journalctl", lines)
+    error, lines = failure(environment), ("  last line", "", "release bbbbbbbb was rolled back")
+    assert error.faults == (Fault("release does not work", "journalctl", lines),)
+    assert error.ending == ["release aaaaaaaa runs on web1, web2"]
     assert site.ran[1] == ("rollback", {**MINE, "rabbitry_pairs": {"web1": OLD}})
     assert (site.release("web1"), site.release("web2")) == ("a", "a")
 
 
 def test_what_never_was_in_use_is_not_taken_back(environment: Environment, site: Site) -> None:
     site.breaks = "web1"
-    (fault,) = refused(environment, deploy.deploy)
-    lines = ("last line", "", "release aaaaaaaa runs on web1, web2")
-    assert fault == Fault("release does not work", "journalctl", lines)
+    error = failure(environment)
+    assert error.faults == (Fault("release does not work", "journalctl", ("last line",)),)
+    assert error.ending == ["release aaaaaaaa runs on web1, web2"]
     assert [playbook for playbook, _ in site.ran] == ["deploy"]
 
 
@@ -86,14 +90,14 @@ def test_an_earlier_deployment_is_not_taken_back_for_a_later_one(
 ) -> None:
     site.told["web1"] = told(use(OLD, "up"), use(NEW, run="run-0"), before=OLD)
     site.breaks = "web1"
-    runs = refused(environment, deploy.deploy)[0].log[-2:]
-    assert runs == ("release bbbbbbbb runs on web1", "release aaaaaaaa runs on web2") and len(site.ran) == 1
+    runs = failure(environment).ending
+    assert runs == ["release bbbbbbbb runs on web1", "release aaaaaaaa runs on web2"] and len(site.ran) == 1
 
 
 def test_a_release_without_proof_goes_back_everywhere(environment: Environment, site: Site) -> None:
     site.unproven = True
-    (fault,) = refused(environment, deploy.deploy)
-    assert fault.message == "no answer" and fault.log[-1] == "release aaaaaaaa runs on web1, web2"
+    error = failure(environment)
+    assert error.message == "no answer" and error.ending == ["release aaaaaaaa runs on web1, web2"]
     assert site.ran[1][1]["rabbitry_pairs"] == {"web1": OLD, "web2": OLD}
 
 
@@ -308,8 +312,9 @@ def test_a_rollback_fits_the_stack_first_and_names_the_commands_that_stay(enviro
 @pytest.mark.parametrize("verb", [deploy.deploy, rollback.rollback])
 def test_a_host_that_dies_is_one_error_and_the_others_go_back(environment, site, verb):
     site.told, site.dies = {name: told(use(OLD), use(NEW), before=OLD) for name in site.told}, "web2"
-    (fault,) = refused(environment, verb)
-    assert fault.message.startswith("host web2 cannot") and fault.log[0] == "release aaaaaaaa runs on web1"
+    error = failure(environment, verb)
+    assert error.message.startswith("host web2 cannot") and not error.more
+    assert error.ending == ["release aaaaaaaa runs on web1"]
 
 
 def test_a_slower_task_is_one_warning_for_all_hosts():

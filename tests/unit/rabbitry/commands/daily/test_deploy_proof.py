@@ -7,6 +7,7 @@ from contextlib import nullcontext
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import IN_DOUBT, SMOKE_WAITS
 
 from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError
@@ -29,14 +30,26 @@ def test_the_last_line_and_the_json_say_whether_a_release_is_proven(environment,
 
 @pytest.mark.parametrize("has_succeeded", [True, None, False])
 def test_a_smoke_task_may_wait_only_if_another_task_has_succeeded(environment, site, has_succeeded):
-    site.result, site.notes = proof.Result([], has_succeeded), [Fault("it waits", kind=deploy.SMOKE_WAITS)]
-    with pytest.raises(StackError, match="not proven") if has_succeeded is False else nullcontext() as caught:
+    site.result, site.notes = proof.Result([], has_succeeded), [Fault("it waits", kind=SMOKE_WAITS)]
+    with (
+        pytest.raises(StackError, match="no task has succeeded")
+        if has_succeeded is False
+        else nullcontext() as caught
+    ):
         deploy.deploy(environment)
     assert site.release("web1") == "b" and (not caught or caught.value.exit_code == 4)
 
 
+@pytest.mark.parametrize("despite_failures", [False, True])
+def test_a_release_that_stays_without_any_success_ends_with_4(environment, site, despite_failures):
+    site.result = proof.Result(failures=["`shop.work` has run 2 times without a success"])
+    with pytest.raises(StackError) as caught:
+        deploy.deploy(environment, despite_failures=despite_failures)
+    assert (caught.value.exit_code, caught.value.ending) == (4, ["release bbbbbbbb runs on web1, web2"])
+
+
 def test_a_task_in_doubt_leaves_a_release_unproven_though_another_has_succeeded(environment, site, capsys):
-    site.result, site.notes = proof.Result([], True), [Fault("4 of 4 failed", kind=deploy.IN_DOUBT)]
+    site.result, site.notes = proof.Result([], True), [Fault("4 of 4 failed", kind=IN_DOUBT)]
     deploy.deploy(environment)
     assert capsys.readouterr().out.splitlines()[-1].startswith("not proven: a task looks worse")
 

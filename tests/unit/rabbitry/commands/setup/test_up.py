@@ -14,10 +14,15 @@ from rabbitry.cli.command import warnings_before_failure
 from rabbitry.commands.setup import addresses, up
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Result
+from rabbitry.hosts import attempt
 from rabbitry.smoke import proof
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Change
+from tests.unit.shared.releases.deploy_site import NEW, OLD, site, told, use
+from tests.unit.shared.stack.local_environment import environment
 from tests.unit.shared.stack.stack_document import stack
+
+__all__ = ["environment", "site"]
 
 MOVE = {"role": "redis", "pin": "redis-server=5:8.0.2-4", "before": "5:8.0.2-3"}
 
@@ -99,16 +104,43 @@ def test_each_warning_is_printed_once_also_if_the_test_tasks_fail(local, monkeyp
         listen(Result("web1", "Check", "ok", 0, "", "", (), (), (of_host,)))
         return up.playbooks.Run(playbook, 0, (), Path("site.log"), (of_host,))
 
-    def prove(*_):
+    def prove(*_, **__):
         if fails:
             raise StackError("no answer")
         return proof.Result()
 
     monkeypatch.setattr(up.playbooks, "run", run)
-    monkeypatch.setattr(up, "prove", prove)
+    monkeypatch.setattr(attempt, "prove", prove)
     monkeypatch.setattr(up.membership, "own_part", lambda _: stack())
     monkeypatch.setattr(up.application_warnings, "warnings", lambda *_: [of_application])
     with pytest.raises(StackError, match="no answer") if fails else nullcontext(), warnings_before_failure():
         up.up_without_code(local)
     said = capsys.readouterr().err
     assert [said.count(one.message) for one in (of_host, of_application)] == [1, 1]
+
+
+@pytest.mark.parametrize(
+    ("is_new", "exit_code", "played", "release"),
+    [
+        pytest.param(True, 1, ["site", "rollback", "site"], "a", id="new code"),
+        pytest.param(False, 1, ["site"], "b", id="no way back"),
+        pytest.param(True, 130, ["site"], "b", id="interrupted"),
+    ],
+)
+def test_all_hosts_go_back_from_bad_code_and_then_get_the_other_changes(
+    environment, site, monkeypatch, is_new, exit_code, played, release
+):
+    def run(playbook, *words, extra, listen):
+        done = site.run(playbook, *words, extra=extra, listen=lambda _: None)
+        if len(site.ran) > 1:
+            return done
+        site.told["web1"] = told(use(OLD), use(NEW, "up", extra["rabbitry_run"]), before=OLD)
+        listen(Result("web1", "Restart", "changed", 0, "", "", (), (), switched=stack().app.home * is_new))
+        raise StackError("`shop.work` failed on web2", exit_code=exit_code)
+
+    monkeypatch.setattr(up.playbooks, "run", run)
+    with pytest.raises(StackError, match="failed on web2") as caught:
+        up.up(environment)
+    assert ([name for name, _ in site.ran], site.release("web1")) == (played, release)
+    assert site.ran[-1][1].get("rabbitry_keeps_releases", False) is (release == "a")
+    assert list(caught.value.ending) == ["release aaaaaaaa runs on web1, web2"] * (release == "a")
