@@ -78,7 +78,8 @@ class TestSecondHost:
     """The last release has set one host up, which gets a worker host by the steps of docs/hosts.md."""
 
     @pytest.fixture(scope="class")
-    def site(self):
+    @classmethod
+    def site(cls):
         with ssh.site("trixie", ("one", "two"), label="second") as site:
             check_out(site, RELEASE)
             declare(site)
@@ -126,9 +127,10 @@ class TestNewCluster:
     NAMES = ("one", "two", "three")
 
     @pytest.fixture(scope="class")
-    def site(self):
-        with ssh.site("trixie", self.NAMES, label="new") as site:
-            declare(site, brokers=self.NAMES, backends=self.NAMES, workers=self.NAMES[1:])
+    @classmethod
+    def site(cls):
+        with ssh.site("trixie", cls.NAMES, label="new") as site:
+            declare(site, brokers=cls.NAMES, backends=cls.NAMES, workers=cls.NAMES[1:])
             inv(site, "up")
             yield site
 
