@@ -18,6 +18,8 @@ SOURCE = {"rabbitmq": "rabbitmq_package_source", "stack_rabbitmq": "stack_rabbit
 PAGES = {"Debian": "docs/install-debian", "RedHat": "docs/install-rpm"}
 # For these suites the vendor has no repository with Erlang, and tests with the distribution's.
 ERLANG_OF_DISTRIBUTION = ("trixie",)
+# The vendor has no repositories for these suites, and names others for them.
+OTHER_SUITE = {"resolute": "noble"}
 # The vendor's packages for RHEL 9 are also those for RHEL 10 and Fedora.
 ENTERPRISE_RELEASE = "9"
 # apt's priority: above other repositories (500), below 1000, which would downgrade installed packages.
@@ -127,6 +129,7 @@ def refuse_key(key: str) -> Fault | None:
 def debian(system: Mapping[str, Any], url: str, version: str, erlang_version: str) -> Files:
     """apt's files of sources and pins for the vendor's packages."""
     name, suite = str(system["distribution"]).lower(), str(system["distribution_release"])
+    suite = OTHER_SUITE.get(suite, suite)
     parts = ["rabbitmq-server"] if suite in ERLANG_OF_DISTRIBUTION else ["rabbitmq-erlang", "rabbitmq-server"]
     stanzas = [
         f"Types: deb\nURIs: {url.rstrip('/')}/{part}/{name}/{suite}\nSuites: {suite}\nComponents: main\n"

@@ -51,6 +51,10 @@ def test_a_version_is_met_as_far_as_it_is_given(version: str, wanted: str, met: 
     assert bool(re.search(rabbitmq_vendor.pattern(wanted)[1:-1], version)) is met  # apt's preferences agree
 
 
+def test_ubuntu_26_04_gets_the_packages_for_24_04() -> None:
+    assert content(NOBLE | {"distribution_release": "resolute"}, ".sources") == content(NOBLE, ".sources")
+
+
 def test_a_name_is_asked_for_once() -> None:
     assert pins.merge(["redis", "x", "x=1", "redis"]) == ["redis", "x=1"]
     assert pins.missing(["redis", "x=1", "y"], {"x": "2-1", "y": "1"}) == ["redis", "x=1"]
