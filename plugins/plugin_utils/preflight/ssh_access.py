@@ -144,7 +144,7 @@ def login_fault(access: HostAccess, text: str) -> Fault:
         r"connect to host|[Tt]imed out|Timeout, server|No route|Connection (refused|closed|reset)", text
     ):
         return not_reached(host, said, enter)
-    return Fault(f"{who} cannot become root on host {host}: {said}", enter)
+    return Fault(f"a command as root failed for {who} on host {host}: {said}", enter)
 
 
 # The options of Ansible's connection plugin `ssh` that decide the address, the user and the way there.

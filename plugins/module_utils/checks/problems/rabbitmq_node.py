@@ -156,9 +156,8 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
     """
     if len(stack.brokers) < 2 or not evidence.runs(BROKER):
         return None
-    for node in evidence.broker_details.nodes:
-        if partitions := node.partitions:
-            return Finding(f"`{node.name}` and {', '.join(partitions)} are separated by a network partition")
+    if apart := [(node.name, other) for node in evidence.broker_details.nodes for other in node.partitions]:
+        return _lasting_split(stack, apart)
     # With Khepri, the store of RabbitMQ 4.2 and later, nothing pauses: the node goes on answering.
     running = [node.name for node in evidence.broker.nodes if node.running]
     if running and len(stack.brokers) > 2 and len(running) * 2 <= len(stack.brokers):
@@ -175,6 +174,22 @@ def partition(stack: Stack, evidence: Evidence) -> Finding | None:
 
 
 DRAIN_OR_REVIVAL = r"maintenance \(drain\) mode|ready to be shut down for maintenance"
+
+
+def _lasting_split(stack: Stack, apart: Sequence[tuple[str, str]]) -> Finding:
+    """RabbitMQ lists the pairs of nodes that went on `apart` only after they have reached each other again.
+    The node that is in most pairs is on the smaller side.
+    """
+    names = [name for pair in apart for name in reversed(pair)]
+    smaller = max(names, key=names.count)
+    others = sorted({name for pair in apart if smaller in pair for name in pair} - {smaller})
+    host = next((broker.amqp.on for broker in stack.brokers if broker.node == smaller), smaller)
+    restart = f"sudo rabbitmqctl stop_app && sudo rabbitmqctl start_app   # on {host}"
+    return Finding(
+        f"`{smaller}` and {', '.join(others)} are separated by a network partition",
+        why="the nodes went on without each other, and stay split until the smaller side restarts",
+        command=f"./inv restart {smaller.partition('@')[2]}" if stack.runs_on == "compose" else restart,
+    )
 
 
 def unencrypted_cluster(stack: Stack, evidence: Evidence) -> Finding | None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 
 from ...facts.failure.own_error import cut
 from ...rabbitmq.upgrades import upgrade_refusal
@@ -11,7 +12,7 @@ from ...version import numbers
 from ..evidence import Evidence
 from ..finding import Finding
 from ..limits import LONG, NEVER, STALLED
-from .service import down, server_finding
+from .service import UNKNOWN, down, server_finding
 
 UNAUTHORIZED = 401
 UP = re.compile(r"Server startup complete|completed with \d+ plugins")
@@ -63,8 +64,11 @@ def node_down(stack: Stack, evidence: Evidence) -> Finding | None:
     if BROKER not in evidence.services:
         return _out_of_reach(stack, evidence, fault) if fault else None
     is_closed = evidence.login is not None and "Connection refused" in evidence.login.text
-    found = down(evidence, BROKER)
-    return found or without_database(evidence) or server_finding(evidence, BROKER, fault, is_closed=is_closed)
+    found = down(evidence, BROKER) or without_database(evidence)
+    found = found or server_finding(evidence, BROKER, fault, is_closed=is_closed)
+    if found and is_closed and found.why == UNKNOWN:
+        return replace(found, why="its process runs, but it has closed its port for clients too")
+    return found
 
 
 def without_database(evidence: Evidence) -> Finding | None:

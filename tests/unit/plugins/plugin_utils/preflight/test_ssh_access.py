@@ -88,7 +88,7 @@ def test_the_command_goes_where_ansible_goes(options: dict[str, object], command
         (
             "me ist nicht in der sudoers-Datei.\nShared connection to web1 closed.",
             "refused",
-            "`me` cannot become root on host web1: me ist nicht in der sudoers-Datei",
+            "a command as root failed for `me` on host web1: me ist nicht in der sudoers-Datei",
             "ssh -p 2222 me@10.0.0.1 true",
         ),
     ],

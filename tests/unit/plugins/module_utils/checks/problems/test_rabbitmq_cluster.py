@@ -99,7 +99,13 @@ def test_a_node_that_waits_for_a_majority_says_so_itself() -> None:
 
 def test_nodes_that_went_on_without_each_other_are_named() -> None:
     found = partition(stack(), seen("q1", answers(NODES, HEALTHY, partitions={"rabbit@q1": ["rabbit@q3"]})))
-    assert found and found.wrong == "`rabbit@q1` and rabbit@q3 are separated by a network partition"
+    assert found and found.wrong == "`rabbit@q3` and rabbit@q1 are separated by a network partition"
+
+
+def test_a_split_that_outlasts_its_cause_hints_a_restart_of_the_smaller_side() -> None:
+    apart = {"rabbit@q1": ["rabbit@q2"], "rabbit@q2": ["rabbit@q1", "rabbit@q3"], "rabbit@q3": ["rabbit@q2"]}
+    found = partition(stack(), seen("q1", answers(NODES, HEALTHY, partitions=apart)))
+    assert found.command.endswith("start_app   # on q2") and "network" not in found.why
 
 
 def test_a_node_that_goes_on_without_a_majority_is_named() -> None:

@@ -7,6 +7,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence imp
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks
 
 from rabbitry.doctor.entries import entries
+from rabbitry.doctor.quoted_errors import with_known_error
 from tests.unit.shared.evidence.broker_evidence import (
     DOWN,
     NODE,
@@ -24,6 +25,13 @@ def test_a_broker_that_is_about_to_start_has_no_other_problem() -> None:
     assert found(evidence(state={**UP, "running": False, "state": "starting"})) == {
         "node_down": "rabbitmq-server is starting"
     }
+
+
+def test_a_node_whose_application_is_stopped_is_not_said_to_lack_a_plugin() -> None:
+    login = {"username": "app", "vhost": "app", "code": -1, "text": "Connection refused"}
+    fault = {"fault": "the management API refuses connections at 127.0.0.1:15672", "login": login}
+    finding = with_known_error(checks()["rabbitmq/node_down"](STACK, evidence(answers=fault)))
+    assert "closed its port" in finding.why and "plugin" not in str(finding)
 
 
 UNRESOLVED = {"host": "nosuch", "addresses": [], "error": "Name or service not known", "here": False}
