@@ -84,6 +84,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         server_settings.erlang_address,
         server_settings.is_host_name,
         server_settings.redis_files,
+        server_settings.redis_lines,
         server_settings.redis_quoted,
         server_settings.server_ports,
         server_settings.with_port,

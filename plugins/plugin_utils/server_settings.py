@@ -72,6 +72,15 @@ def redis_quoted(text: str) -> str:
     return '"' + str(text).replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
+def redis_lines(settings: Mapping[str, object]) -> list[str]:
+    """Return the lines of redis.conf for `settings`, by their names; a list gives a line for each item."""
+    return [
+        f"{name} {('yes' if item else 'no') if isinstance(item, bool) else item}"
+        for name, value in sorted(settings.items(), key=lambda pair: str(pair[0]).lower())
+        for item in (value if isinstance(value, list) else [value])
+    ]
+
+
 def redis_files(settings: Mapping[str, object], persist: bool) -> RedisFiles:
     """Return the names of Redis's data as {snapshot, append_dir, append_file, all, unused}.
 

@@ -9,6 +9,7 @@ from operator import getitem
 
 from ..fault import Fault
 from ..inventory.resolve import Resolver, Vars
+from . import role_overrides
 from .gather import NO_PLAN_YET, PLAN, planned
 
 ONLY_A_NAME = re.compile(r"\{\{ ([\w.]+) \}\}")
@@ -16,7 +17,7 @@ ONLY_A_NAME = re.compile(r"\{\{ ([\w.]+) \}\}")
 
 def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], list[Fault]]:
     """Resolve the role variables `names` once for each application. Returns (a dictionary of values for each
-    application, a fault for each variable that cannot be resolved).
+    application, a fault for each variable that cannot be resolved or would cut the stack's clients off).
     """
     found = planned(resolver)
     known = {**resolver.given, **found.values, PLAN: found.plan or NO_PLAN_YET}
@@ -31,6 +32,7 @@ def role_variables(resolver: Resolver, names: list[str]) -> tuple[list[Vars], li
         values, unresolved = resolver.values(others, {**known, "wiring_app": app})
         by_application.append(copied | values)
         faults += unresolved
+    faults += role_overrides.judge(by_application[0], found.plan, known["inventory_hostname"])
     return by_application, faults
 
 

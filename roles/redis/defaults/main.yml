@@ -62,7 +62,7 @@ redis_open_files: 65535
 # Seconds to wait for Redis to start.
 redis_start_timeout: 60
 
-# Further directives of redis.conf, such as `{timeout: 300}`.
+# Further directives of redis.conf, such as `{timeout: 300}`. A list repeats its directive.
 redis_settings: {}
 
 ## Replication and Sentinel

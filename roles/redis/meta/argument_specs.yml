@@ -88,7 +88,7 @@ argument_specs:
         default: 60
       redis_settings:
         description: >-
-          Further directives of redis.conf, such as `{timeout: 300}`.
+          Further directives of redis.conf, such as `{timeout: 300}`. A list repeats its directive.
         type: dict
         default: {}
 

@@ -8,6 +8,7 @@ import yaml
 from ansible.plugins.filter.core import to_bool
 from ansible.plugins.test.core import search
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.server_settings import (
+    redis_lines,
     redis_quoted,
     server_ports,
 )
@@ -38,6 +39,7 @@ def written(
     """The lines that begin with one of these words; by default those that say when Redis saves."""
     environment = Environment(trim_blocks=True)
     environment.filters |= {"bool": to_bool, "rabbitry.stack.redis_quoted": redis_quoted}
+    environment.filters["rabbitry.stack.redis_lines"] = redis_lines
     environment.tests["search"] = search
     template = environment.from_string(text("roles/redis/templates/etc/redis/redis.conf.j2"))
     lines = template.render({**VALUES, **platform, "redis_settings": settings}).splitlines()
@@ -46,6 +48,12 @@ def written(
 
 def test_a_secret_setting_is_not_in_the_file_whose_differences_are_shown() -> None:
     assert written(words=("requirepass", "hz"), requirepass="secret", hz=20) == ["hz 20"]
+
+
+def test_a_list_repeats_its_directive() -> None:
+    settings = {"rename-command": ['FLUSHALL ""', 'FLUSHDB ""'], "activedefrag": True}
+    lines = written(words=("rename", "activedefrag"), **settings)
+    assert lines == ["activedefrag yes", 'rename-command FLUSHALL ""', 'rename-command FLUSHDB ""']
 
 
 def test_redis_7_gets_all_pairs_in_one_line_and_redis_6_each_in_its_own() -> None:
