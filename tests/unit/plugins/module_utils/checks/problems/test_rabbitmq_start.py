@@ -19,6 +19,7 @@ from tests.unit.shared.evidence.broker_evidence import (
     fails,
     found,
 )
+from tests.unit.shared.evidence.typed import with_sections
 
 
 def test_a_broker_that_is_about_to_start_has_no_other_problem() -> None:
@@ -29,8 +30,9 @@ def test_a_broker_that_is_about_to_start_has_no_other_problem() -> None:
 
 def test_a_node_whose_application_is_stopped_is_not_said_to_lack_a_plugin() -> None:
     login = {"username": "app", "vhost": "app", "code": -1, "text": "Connection refused"}
-    fault = {"fault": "the management API refuses connections at 127.0.0.1:15672", "login": login}
-    finding = with_known_error(checks()["rabbitmq/node_down"](STACK, evidence(answers=fault)))
+    fault = {"fault": "the management API refuses connections at 127.0.0.1:15672"}
+    seen = with_sections(evidence(answers={**fault, "login": login}), servers={"broker": fault})
+    finding = with_known_error(checks()["rabbitmq/node_down"](STACK, seen))
     assert "closed its port" in finding.why and "plugin" not in str(finding)
 
 
