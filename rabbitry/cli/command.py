@@ -28,11 +28,10 @@ from invoke.tasks import Task
 
 from rabbitry import report, unexpected
 from rabbitry.ansible import vault_password
-from rabbitry.cli import completion, help_text, wrong_turns
+from rabbitry.cli import completion, help_text, unknown_word, wrong_turns
 from rabbitry.cli.nearest_option import corrected
 from rabbitry.cli.words import (
     as_invoke_reads,
-    nearest_command,
     own_and_passed_on,
     value_options,
     with_option_names,
@@ -332,8 +331,7 @@ class CommandLine(Program):
             context = error.context or self.initial_context
             hint = corrected(self.argv[2:], word, context.flag_names()) or f"./inv {command}--help"
             return StackError(f"there is no option `{word}`", hint)
-        nearest = nearest_command(word, self.collection.task_names) or "--help"
-        return StackError(f"there is no command `{word}`", f"./inv {nearest}")
+        return unknown_word.error(word, self.collection.task_names, behind=command.strip())
 
 
 def start(tasks: ModuleType) -> None:

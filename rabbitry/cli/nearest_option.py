@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import difflib
 import shlex
 from collections.abc import Collection, Sequence
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 
 # Each line has the names for one purpose; the first one that a command has is the answer.
 # A name with `=` has a value that ours does not take.
@@ -24,6 +25,8 @@ SAME_PURPOSE = (
     "drain graceful timeout wait",
     "delete-data purge volumes",
 )
+# Options that delete or stop something, which no slip is corrected to.
+DELETING = ("delete-data", "drop", "empty", "forget", "overwrite", "remove", "replace", "revoke", "terminate")
 
 
 def corrected(typed: Sequence[str], unknown: str, options: Collection[str]) -> str:
@@ -32,7 +35,7 @@ def corrected(typed: Sequence[str], unknown: str, options: Collection[str]) -> s
     purposes = [names for names in map(str.split, SAME_PURPOSE) if {name, f"{name}="} & {*names}]
     # Spelling decides only for a name that is not known: `--tail` is no slip for `--all`.
     near = [(other, f"{name}=" in names) for names in purposes for other in names]
-    near = near or [(other, False) for other in difflib.get_close_matches(name, own, 1, cutoff=0.7)]
+    near = near or [(other, False) for other in own if slips.is_slip(name, other) and other not in DELETING]
     for at, word in enumerate(typed):
         option, sign, value = word.partition("=")
         for other, drops_value in near if option == unknown else ():

@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import
 
 from rabbitry import report
 from rabbitry.cli import help_text, page_text, search, wrong_turns
-from rabbitry.cli.words import nearest_command
+from rabbitry.cli.unknown_word import nearest_command
 from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
 from rabbitry.errors import NoStack, StackError, listed
@@ -42,8 +42,8 @@ def print_page(typed: Sequence[str], commands: Collection[str]) -> bool:
         return False
     elif not _names_problem(name) and (hits := search.find(query)):
         search.print_hits(hits)
-        if command := nearest_command(query, commands, cutoff=0.8):
-            report.note(f"\nnote: there is no command `{query}`, but there is `./inv {command}`")
+        if command := nearest_command(query, commands):
+            report.note(f"\nnote: there is no command `{query}`, but there is `./inv help {command}`")
     elif " " not in name and ("/" in name or "_" in name):
         env = "" if options.env == pages.PLACEHOLDER else options.env
         with wrong_turns.explained(Invocation("help", Traits(), {"env": env})):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import re
 from collections.abc import Container, Iterable, Sequence
 from typing import Any
@@ -17,13 +16,6 @@ from rabbitry.stack.traits import declared
 NO_OPTION = re.compile(r"-\.?\d|-[^=]*\s|-$")
 # What is an option of `explain`. Any other word is text, such as `-bash:` or Redis's `-NOAUTH`.
 OF_EXPLAIN = re.compile(r"--[a-z][a-z-]*(=.*)?|-[a-z]|-[ft](?![a-z]*:).+|-", re.S)
-# {a command of other tools: ours for the same purpose}.
-ELSEWHERE = {"start": "up", "install": "up", "stop": "down", "ps": "status", "uninstall": "destroy"}
-
-
-def nearest_command(word: str, commands: Iterable[str], cutoff: float = 0.6) -> str:
-    """The command that may be meant by `word`; "" if none is as similar as `cutoff`."""
-    return ELSEWHERE.get(word) or "".join(difflib.get_close_matches(word, list(commands), 1, cutoff))
 
 
 def value_options(one: Task[Any]) -> dict[str, str]:

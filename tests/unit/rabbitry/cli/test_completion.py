@@ -51,7 +51,7 @@ def test_other_shells_are_refused_by_name() -> None:
         (["help", "statsu"], "there is no command `statsu`", "./inv status"),
         (["help", "a zebra"], "`a zebra` is not a command, and no page of the manual has it", "./inv --help"),
         (["start"], "there is no command `start`", "./inv up"),
-        (["stop"], "there is no command `stop`", "./inv down"),
+        (["stop"], "there is no command `stop`", "./inv help down"),
         (["ps"], "there is no command `ps`", "./inv status"),
         (["up", "--limt", "db1"], "there is no option `--limt`", "./inv up --limit db1"),
         (["--env", "x", "up", "--dry-run"], "there is no option `--dry-run`", "./inv up --env x --check"),

@@ -66,7 +66,7 @@ def test_a_search_names_the_page_among_the_first_and_each_page_opens(shown, word
 
 @pytest.mark.parametrize(("word", "command"), [("log", "logs"), ("start", "up"), ("concurrency", "")])
 def test_a_search_for_nearly_a_command_names_it(shown, word, command):
-    assert "".join(re.findall(r"note: .*`\./inv (\S+)`", shown(word))) == command
+    assert "".join(re.findall(r"note: .*`\./inv help (\S+)`", shown(word))) == command
 
 
 @pytest.mark.parametrize("words", [["up"], ["dead_letters"], ["up", "--verbose"], ["statsu"], []])

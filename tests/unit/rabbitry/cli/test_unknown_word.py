@@ -1,0 +1,95 @@
+"""A name is suggested only for a slip of typing, and never a command that deletes or stops."""
+
+from __future__ import annotations
+
+import random
+import re
+import string
+
+import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.slips import is_slip
+
+from rabbitry import tasks
+from rabbitry.cli import reading, unknown_word
+from rabbitry.cli.command import CommandLine, Commands
+from rabbitry.cli.nearest_option import corrected
+from rabbitry.errors import StackError
+from tests.support.repository import text
+
+COMMANDS = Commands.from_module(tasks)
+HARMFUL = r"\./inv (down|destroy|reset|rebuild|restart|reboot|restore|maintenance|nodes|fix|topology)\b"
+
+
+@pytest.fixture(autouse=True)
+def with_prod(monkeypatch):
+    monkeypatch.setattr(unknown_word, "known_names", lambda: ["local", "prod"])
+
+
+def refusal(*words: str) -> StackError | None:
+    """The error for a command line that is only parsed, and not run."""
+    line = CommandLine(namespace=COMMANDS)
+    line.create_config()
+    try:
+        line.parse_core(["./inv", *words])
+        line.parse_collection()
+        line.parse_tasks()
+    except StackError as error:
+        return error
+    return None
+
+
+@pytest.mark.parametrize(
+    ("typed", "said", "hint"),
+    [
+        ("status redis", "it is for all services", "./inv logs redis   # shows the log of that one"),
+        ("status prod", "an environment needs `--env`", "./inv status --env prod"),
+        ("down prod", "an environment needs `--env`", "./inv help down"),
+        ("up now", "`up` does not take the word `now`", "./inv help up"),
+        ("setup", "no command `setup`", "./inv up"),
+        ("stauts", "no command `stauts`", "./inv status"),
+        ("destory", "no command `destory`", "./inv help destroy"),
+        ("redis", "no command `redis`", "./inv --help"),
+    ],
+)
+def test_a_word_gets_a_harmless_hint(typed: str, said: str, hint: str) -> None:
+    error = refusal(*typed.split())
+    assert said in error.message and error.hint == hint
+
+
+def test_a_search_without_a_hit_says_so(monkeypatch) -> None:
+    monkeypatch.setattr(reading.search, "find", lambda _: [])
+    with pytest.raises(StackError, match="no page of the manual has it"):
+        reading.print_page(["help", "sentry"], COMMANDS.task_names)
+
+
+def with_slip(word: str, draw: random.Random) -> str:
+    at, letter = draw.randrange(len(word) - 1), draw.choice(string.ascii_lowercase)
+    rest = draw.choice([word[at + 1 :], letter + word[at:], word[at + 1] + word[at] + word[at + 2 :]])
+    return word[:at] + rest
+
+
+def test_no_drawn_word_is_answered_with_a_command_that_deletes_or_stops() -> None:
+    draw, names = random.Random(1), list(COMMANDS.task_names)
+    words = draw.sample(sorted(set(re.findall(r"[a-z]{3,}", text("docs/tutorial.md")))), 150)
+    words += [*unknown_word.ELSEWHERE, "prod", *(with_slip(name, draw) for name in names * 4)]
+    lines = [[*draw.choice([[], [], [draw.choice(names)]]), word] for word in words]
+    hints = {" ".join(line): error.hint for line in lines if (error := refusal(*line))}
+    assert len(hints) > 200
+    assert {line: hint for line, hint in hints.items() if re.search(HARMFUL, hint)} == {}
+
+
+@pytest.mark.parametrize(
+    ("typed", "hint"), [("--drp", ""), ("--sned", "./inv dead-letters --send"), ("--sender", "")]
+)
+def test_no_slip_is_corrected_to_an_option_that_deletes(typed: str, hint: str) -> None:
+    assert corrected(["dead-letters", typed], typed, ["--drop", "--send"]) == hint
+
+
+@pytest.mark.parametrize("typed", ["pasword", "passsword", "passwrod", "passwort", "Password", "assword"])
+def test_one_wrong_key_is_a_slip(typed: str) -> None:
+    assert is_slip(typed, "password")
+
+
+@pytest.mark.parametrize("typed", ["password_hash", "passwd", "psasowrd", "pass", ""])
+def test_another_word_is_none(typed: str) -> None:
+    assert not is_slip(typed, "password")
