@@ -106,7 +106,7 @@ stack_default_logins: false
 
 # Additional virtual hosts.
 stack_vhosts: []
-# Additional RabbitMQ users. A user without `password` gets a generated one: `./inv secrets user/NAME`.
+# Additional RabbitMQ users. A user without `password` or `password_hash` gets a generated one: `./inv secrets user/NAME`.
 stack_users: []
 # Additional exchanges.
 stack_exchanges: []

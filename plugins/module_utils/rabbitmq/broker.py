@@ -270,4 +270,6 @@ def administrator_password(declared: Fields, username: str) -> str:
     if not users or "administrator" not in (users[0].get("tags") or []):
         fault = "has no tag `administrator`" if users else "is not among the declared users"
         raise BrokerError(f"user `{username}` {fault}, so the definitions cannot be compared")
+    if not users[0].get("password"):
+        raise BrokerError(f"user `{username}` has no `password`, so the definitions cannot be compared")
     return str(users[0]["password"])

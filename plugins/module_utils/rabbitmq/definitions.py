@@ -65,7 +65,7 @@ def compare(declared: Fields, exported: Fields, removed_users: tuple[str, ...] =
     bindings that declared ones replace. Passwords are compared by hashing with the stored salt.
     """
     wanted, actual = objects(document(declared)), objects(exported)
-    passwords = {user["name"]: user["password"] for user in declared.get("users") or []}
+    passwords = {user["name"]: user.get("password") for user in declared.get("users") or []}
     dead = dead_letters(declared)
     is_type_fixed = _is_type_fixed(str(exported.get("rabbitmq_version", "")))
     kept = {
@@ -246,11 +246,12 @@ def _deletion(change: Change, url: str, user: str) -> str:
     return f"curl -u {shlex.quote(user)} -X DELETE {shlex.quote(path)}"
 
 
-def _masked(before: Fields | None, after: Fields, password: str) -> tuple[Fields | None, Fields]:
+def _masked(before: Fields | None, after: Fields, password: str | None) -> tuple[Fields | None, Fields]:
     """Return a user's present (``before``) and declared (``after``) fields, each with a text that says
-    whether the password is the declared ``password`` in place of its hash.
+    whether the password is the declared ``password``, or has the declared hash, in place of its hash.
     """
-    fits = before and password_matches(before["password_hash"] or "", password, before["algorithm"])
+    stored, algorithm = (before["password_hash"] or "", before["algorithm"]) if before else ("", "")
+    fits = password_matches(stored, password, algorithm) if password else stored == after["password_hash"]
     return (
         before and {**without_hashes("users", before), "password": "as declared" if fits else "another"},
         {**without_hashes("users", after), "password": "as declared"},

@@ -10,6 +10,7 @@ import base64
 import hashlib
 import hmac
 import json
+import re
 from typing import Any
 
 Fields = dict[str, Any]
@@ -21,7 +22,11 @@ TICK_QUEUE = "rabbitry.ticks"
 # The prefix of the queues that hold messages while conversion.py replaces their own queues.
 CONVERTING = "rabbitry.converting"
 HASHING = "rabbit_password_hashing_sha256"
-DIGESTS = {HASHING: hashlib.sha256, "rabbit_password_hashing_sha512": hashlib.sha512}
+DIGESTS = {
+    HASHING: hashlib.sha256,
+    "rabbit_password_hashing_sha512": hashlib.sha512,
+    "rabbit_password_hashing_md5": hashlib.md5,
+}
 SALT_BYTES = 4
 # RabbitMQ keeps the limits of virtual hosts and operator policies as parameters of these components.
 LIMITS, OPERATOR = "vhost-limits", "operator_policy"
@@ -54,6 +59,12 @@ def has_own_salt(user: str, stored_hash: str) -> bool:
     """Tell whether Rabbitry has set the user's password: RabbitMQ itself draws a random salt."""
     # Five characters of base64 have 30 of the salt's 32 bits, and none of the digest.
     return stored_hash[:5] == base64.b64encode(salt_for(user)).decode()[:5]
+
+
+def is_hash(text: str, algorithm: str) -> bool:
+    """Tell whether ``text`` has the form of a password's hash by this algorithm."""
+    is_base64 = re.fullmatch(r"[A-Za-z0-9+/]+=*", text)
+    return bool(is_base64) and len(text) == len(hash_password("", bytes(SALT_BYTES), algorithm))
 
 
 def password_matches(stored_hash: str, password: str, algorithm: str = HASHING) -> bool:
@@ -176,8 +187,7 @@ def document(declared: Fields) -> dict[str, list[Fields]]:
         "users": [
             {
                 "name": user["name"],
-                "password_hash": hash_password(user["password"], salt_for(user["name"])),
-                "hashing_algorithm": HASHING,
+                **_hashed(user),
                 "tags": tags(user),
                 "limits": user.get("limits") or {},
             }
@@ -193,6 +203,17 @@ def document(declared: Fields) -> dict[str, list[Fields]]:
         "bindings": _with_defaults(declared, "bindings"),
         "policies": _with_defaults(declared, "policies"),
         "parameters": _parameters(declared),
+    }
+
+
+def _hashed(user: Fields) -> Fields:
+    """The hash of a declared user's password, or the hash that it was declared with."""
+    if user.get("password_hash") is not None:
+        algorithm = user.get("hashing_algorithm") or HASHING
+        return {"password_hash": user["password_hash"], "hashing_algorithm": algorithm}
+    return {
+        "password_hash": hash_password(user["password"], salt_for(user["name"])),
+        "hashing_algorithm": HASHING,
     }
 
 
@@ -226,12 +247,10 @@ def _with_defaults(declared: Fields, kind: str) -> list[Fields]:
 
 
 def _virtual_host(vhost: Fields) -> Fields:
-    default = vhost.get("default_queue_type")
-    if not default:
-        return {"name": vhost["name"]}
+    default = {"default_queue_type": vhost["default_queue_type"]} if vhost.get("default_queue_type") else {}
+    metadata = {"description": vhost.get("description") or "", "tags": vhost.get("tags") or [], **default}
     # RabbitMQ 3.10 reads the type from the metadata, and only when it creates the virtual host.
-    metadata = {"description": "", "tags": [], "default_queue_type": default}
-    return {"name": vhost["name"], "default_queue_type": default, "metadata": metadata}
+    return {"name": vhost["name"], **default, **({"metadata": metadata} if any(metadata.values()) else {})}
 
 
 def _with_type(queue: Fields, default_type: str | None) -> Fields:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, cast
 
+from ...module_utils.rabbitmq.objects import HASHING, is_hash
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.option import MODEL
@@ -33,6 +34,8 @@ def check_broker(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
     users += [str(entry.get("name")) for entry in _entries(stack, "users")]
     yield from _declared_twice("virtual host", vhosts, "stack_vhosts")
     yield from _declared_twice("user", users, "stack_users")
+    for user in _entries(stack, "users"):
+        yield from _check_user(user)
     if stack["stack_vhosts"] is not None:
         for label, one in _with_vhost(stack):
             if (vhost := one.get("vhost")) is not None and vhost not in vhosts:
@@ -48,6 +51,20 @@ def check_broker(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
                 f"remove it, or write `vhost: {app_vhosts[0]}` into it in {MODEL}",
             )
     yield from _check_objects(stack, apps, app_vhosts[0])
+
+
+def _check_user(user: Definition) -> Iterator[Fault]:
+    """Yield faults for a password's hash that cannot be one, and for permissions of another user."""
+    label, hashed = f"`stack_users ({user.get('name')})`", user.get("password_hash")
+    algorithm = user.get("hashing_algorithm") or HASHING
+    if "password" in user and "password_hash" in user:
+        yield Fault(f"{label} has both `password` and `password_hash`", f"remove one of them in {MODEL}")
+    elif hashed and not is_hash(hashed, algorithm):
+        message = f"`password_hash` of {label} is not a hash of `{algorithm}`"
+        yield Fault(message, f"copy it and `hashing_algorithm` from RabbitMQ's export into {MODEL}")
+    for right in [*(user.get("permissions") or []), *(user.get("topic_permissions") or [])]:
+        if (other := right.get("user")) and other != user.get("name"):
+            yield Fault(f"{label} has a permission of the user `{other}`", f"move it to that user in {MODEL}")
 
 
 def _check_objects(stack: StackVariables, apps: Sequence[App], default: str) -> Iterator[Fault]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Final, cast
 
+from ...module_utils.messages import slips
 from ...module_utils.messages.errors import editing
 from ..fault import Fault
 from ..schema.app_types import App
@@ -104,46 +105,29 @@ def check_shadowed(
     ]
 
 
-def unknown_names(names: Iterable[str], known: Iterable[str], prefixes: Iterable[str]) -> list[Fault]:
+def unknown_names(
+    given: Mapping[str, object], known: Mapping[str, Option], prefixes: Iterable[str]
+) -> list[Fault]:
     """Return faults for misspelt variables: unknown names that begin with one of `prefixes`, and known names
     with a typo in the prefix.
     """
-    known, prefixes = set(known), tuple(prefixes)
-    tails = {
-        prefix: {name.removeprefix(prefix) for name in known if name.startswith(prefix)}
-        for prefix in prefixes
-    }
-    faults = []
-    for name in sorted(set(names) - known):
-        if name.startswith(prefixes):
-            faults.append(unknown(f"the variable `{name}`", name, known))
-            continue
-        for prefix, endings in tails.items():
-            ending = next(
-                (
-                    end
-                    for end in endings
-                    if name.endswith("_" + end) and differ_by_typo(name.removesuffix(end), prefix)
-                ),
-                "",
-            )
-            if ending:
-                faults.append(unknown(f"the variable `{name}`", name, [prefix + ending]))
-                break
+    prefixes, faults = tuple(prefixes), []
+    for name in sorted(given.keys() - known.keys()):
+        first, _, rest = name.partition("_")
+        meant = (
+            prefix + name.removeprefix(start)
+            for start in (f"{first}_", f"{first}_{rest.partition('_')[0]}_")
+            for prefix in prefixes
+            if _is_misspelt(start, prefix)
+        )
+        if name.startswith(prefixes) or any(one in known for one in meant):
+            faults.append(unknown(f"the variable `{name}`", name, given[name], known))
     return faults
 
 
-def differ_by_typo(one: str, other: str) -> bool:
-    """Whether two prefixes differ by one missing, doubled or swapped letter.
-
-    A replaced letter does not count: `slack_user` is a variable of the user's own.
-    """
-    if sorted(one) == sorted(other):
-        return one != other and sum(a != b for a, b in zip(one, other, strict=True)) == 2
-    longer, shorter = (one, other) if len(one) > len(other) else (other, one)
-    if len(longer) - len(shorter) != 1:
-        return False
-    return any(longer[:place] + longer[place + 1 :] == shorter for place in range(len(longer)))
+def _is_misspelt(typed: str, prefix: str) -> bool:
+    """Whether `typed` is a slip for a prefix. A replaced letter is none: `slack_user` is the user's own."""
+    return slips.is_slip(typed, prefix) and (len(typed) != len(prefix) or sorted(typed) == sorted(prefix))
 
 
 def check_ports(ports: Iterable[tuple[str, int]]) -> list[Fault]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import os
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
@@ -10,6 +9,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any, cast
 
+from ...module_utils.messages import slips
 from ...module_utils.messages.errors import editing
 from ...module_utils.stack import projects
 from ...module_utils.stack.projects import Project
@@ -100,7 +100,7 @@ def entry(
     found: Vars = {"name": project.name, "db": project.db, "project": True}
     for name, value in with_absolute_paths(values, project.folder).items():
         if name not in STACK:
-            faults.append(unknown(f"the variable `{name}`", name, KEYS))
+            faults.append(unknown(f"the variable `{name}`", name, value, {key: STACK[key] for key in KEYS}))
         elif value is not None:
             plain, invalid = read(name, value, STACK[name])
             faults += invalid
@@ -180,8 +180,8 @@ def _ignored_keys(text: str, path: str) -> Iterator[Fault]:
             message = f"`{name}` in line {lines[name]} has no effect, because line {number} sets it again"
             yield Fault(message, f"{edit}   # merge the two")
         elif not (name.startswith(PREFIX) or name in used or key[2] == "&"):
-            near = difflib.get_close_matches(name, KEYS, n=1, cutoff=0.7)
-            fix = f"did you mean `{near[0]}`" if near else "indent it below its variable, or remove it"
+            near = slips.meant(name, KEYS) or slips.meant(PREFIX + name, KEYS)
+            fix = f"did you mean `{near}`" if near else "indent it below its variable, or remove it"
             message = f"`{name}` in line {number} is not a Rabbitry variable, and no template uses it"
             yield Fault(message, f"{edit}   # {fix}")
         if key[2] in (None, "{", "["):

@@ -65,7 +65,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
     decisions, only, speaks = servers.decisions, servers.tls_only, servers.servers_speak_tls
     own_node = cluster_nodes.node_name(decisions.stack_address, servers.is_clustered)
     topology = applications.apps_topology(apps, decisions.stack_dead_letter_limit)
-    vhosts = [*applications.app_vhosts(apps), *decisions.stack_vhosts]
+    vhosts = [*applications.app_vhosts(apps), *entries.vhosts(decisions.stack_vhosts)]
     users = applications.app_users(apps)
     for app, user in zip(apps, users, strict=True):
         # Flower asks the management API for the lengths of the queues. It shows no other virtual host.
@@ -106,13 +106,13 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
         users=[*_own_users(servers, vhosts), *users],
         # Docker forwards this machine's clients from an address of its own.
         guest_only_on_loopback=not (decisions.stack_default_logins and servers.is_contained),
-        exchanges=topology["exchanges"] + with_vhost(decisions.stack_exchanges),
+        exchanges=topology["exchanges"] + with_vhost(entries.exchanges(decisions.stack_exchanges)),
         queues=topology["queues"] + extra_queues,
         bindings=topology["bindings"] + with_vhost(decisions.stack_bindings),
         client_bindings=applications.apps_client_bindings(apps),
         policies=topology["policies"] + with_vhost(decisions.stack_policies),
         operator_policies=with_vhost(decisions.stack_operator_policies),
-        parameters=with_vhost(decisions.stack_parameters),
+        parameters=with_vhost(entries.parameters(decisions.stack_parameters)),
         newer_packages=_newer(servers, "rabbitmq"),
         series_pins=_series_pins(servers),
     )

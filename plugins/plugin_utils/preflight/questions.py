@@ -71,12 +71,12 @@ def servers(groups: Mapping[str, list[str]]) -> list[str]:
     return list(dict.fromkeys(host for group in SERVERS for host in groups.get(group, [])))
 
 
-def names(roles: Mapping[str, Mapping[str, Option]]) -> tuple[set[str], set[str]]:
-    """Return what is needed to find misspelt variables: (the names of all variables of the stack and its
+def names(roles: Mapping[str, Mapping[str, Option]]) -> tuple[dict[str, Option], set[str]]:
+    """Return what is needed to find misspelt variables: (the options of all variables of the stack and its
     roles, the prefixes that are reserved for them).
     """
-    all_names = set(STACK) | {name for options in roles.values() for name in options}
-    return all_names, {variables.PREFIX} | ({f"{role}_" for role in roles} - SHARED_PREFIXES)
+    known = {name: option for options in (STACK, *roles.values()) for name, option in options.items()}
+    return known, {variables.PREFIX} | ({f"{role}_" for role in roles} - SHARED_PREFIXES)
 
 
 def check(stack: StackVariables, target: TargetHost) -> list[Fault]:

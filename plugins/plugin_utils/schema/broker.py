@@ -4,12 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ...module_utils.rabbitmq.objects import DIGESTS, HASHING
 from .option import Option, list_of
 from .setting import Setting
 
 # The kinds of broker.
 RABBITMQ, REDIS = "rabbitmq", "redis"
 TYPES = ("classic", "quorum", "stream")
+# What an export has for a virtual host without a default type.
+NO_TYPE = "undefined"
 APPLY = ("all", "queues", "exchanges", "classic_queues", "quorum_queues", "streams")
 
 Options = Mapping[str, Option]
@@ -30,7 +33,7 @@ def _definition(description: str, options: Options) -> Option:
 def _limits(description: str, counted: Mapping[str, str]) -> Option:
     """Return the option for a mapping of RabbitMQ limits; `counted` is {name of a limit: what it counts}."""
     options = {name: Option(what, type="int", minimum=0, example="100") for name, what in counted.items()}
-    return Option(description, type="dict", options=options)
+    return Option(description, type="dict", options=options, as_pairs=True)
 
 
 VHOST = {"vhost": Option("the virtual host; left out, stack_vhost", form="broker name")}
@@ -39,14 +42,16 @@ LIFETIME = {
     "durable": Option("whether it survives a broker restart", type="bool", example="true"),
     "auto_delete": Option("whether it is deleted when no longer used", type="bool", example="false"),
 }
+# An export of RabbitMQ lists the permissions apart from their users.
+OF_USER = {**VHOST, "user": Option("the user that it is listed under", form="login")}
 TOPIC = {
-    **VHOST,
+    **OF_USER,
     "exchange": _name("a topic exchange", "tasks"),
     "write": _regex("the routing keys to publish by"),
     "read": _regex("the routing keys to bind by"),
 }
 PERMISSION = {
-    **VHOST,
+    **OF_USER,
     "configure": _regex("what may be declared and deleted"),
     "write": _regex("what may be published to"),
     "read": _regex("what may be consumed from"),
@@ -60,16 +65,24 @@ POLICY = {
     "definition": Option("what it sets", type="dict", required=True, example="{max-length: 9}"),
 }
 
+METADATA = {
+    "default_queue_type": Option(
+        "the type of queues that are declared without one", choices=(*TYPES, NO_TYPE), example="quorum"
+    ),
+    "description": Option("what it is for; only a new virtual host gets it", empty=True),
+    "tags": list_of("its tags; only a new virtual host gets them", Option("a tag", example="production")),
+}
 VIRTUAL_HOST = {
     "name": _name("its name", "reports"),
-    "default_queue_type": Option(
-        "the type of queues that are declared without one", choices=TYPES, example="quorum"
-    ),
+    **METADATA,
+    "metadata": Option("the same three keys, as an export has them", type="dict", options=METADATA),
     "limits": _limits("its limits", {"max-connections": "connections at once", "max-queues": "queues"}),
 }
 USER = {
     "name": Option("login name", form="login", required=True, example="shop"),
     "password": Option("the password; left out, a generated one", form="password", secret=True),
+    "password_hash": Option("in place of `password`, its hash from an export", empty=True, secret=True),
+    "hashing_algorithm": Option("how that hash was made", choices=tuple(DIGESTS), example=HASHING),
     "tags": list_of("management tags", Option("a tag", form="slug", example="monitoring")),
     "permissions": list_of("what the user may do", _definition("rights in one virtual host", PERMISSION)),
     "topic_permissions": list_of(
@@ -122,7 +135,7 @@ OBJECTS = {
         [],
         elements=_definition("a user", USER),
         example="[{name: shop}]",
-        more="A user without `password` gets a generated one: `./inv secrets user/NAME`.",
+        more="A user without `password` or `password_hash` gets a generated one: `./inv secrets user/NAME`.",
     ),
     "stack_exchanges": Setting(
         "additional exchanges",

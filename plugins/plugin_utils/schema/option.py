@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-import difflib
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import KW_ONLY, dataclass
 from functools import partial
 from typing import Any
 
+from ...module_utils.messages import slips
 from ..fault import Fault
 from .forms import FORMS
 from .written import spellings, written
@@ -52,6 +53,8 @@ class Option:
     form: str = ""
     empty: bool = False
     secret: bool = False
+    as_pairs: bool = False
+    """Whether a mapping may also be a list of [key, value], as `rabbitmqctl` exports some."""
     example: str = ""
     # Roles let Ansible turn 5 into "5"; in the model an unquoted 5.10 is a mistake (it is 5.1).
     scalars: bool = False
@@ -120,7 +123,11 @@ def read_keys(
     """
     found: dict[str, Any] = {}
     label = f"{name} ({value['name']})" if isinstance(value.get("name"), str) else name
-    faults = [unknown(f"key `{key}` of `{label}`", str(key), options) for key in value if key not in options]
+    faults = [
+        unknown(f"key `{key}` of `{label}`", str(key), value[key], options)
+        for key in value
+        if key not in options
+    ]
     for key, option in options.items():
         if value.get(key) is None:
             if option.required:
@@ -149,6 +156,8 @@ def convert(value: Any, option: Option) -> Any:
     elif option.type in ("str", "path"):
         plain = value if isinstance(value, str) else _scalar(value, option)
     elif option.type in ("list", "dict"):
+        if option.as_pairs and isinstance(value, list) and all(map(_is_pair, value)):
+            value = dict(value)
         wanted = (list, tuple) if option.type == "list" else Mapping
         if not isinstance(value, wanted):
             raise ValueError(f"must be {kind}")
@@ -167,6 +176,10 @@ def convert(value: Any, option: Option) -> Any:
     if option.form and not (option.empty and plain in ("", None)) and not FORMS[option.form].accepts(plain):
         raise ValueError(f"must be {FORMS[option.form].description}")
     return plain
+
+
+def _is_pair(value: object) -> bool:
+    return isinstance(value, list) and len(value) == 2 and isinstance(value[0], str)
 
 
 def _scalar(value: Any, option: Option) -> str:
@@ -221,13 +234,16 @@ def shorten(value: Any, length: int = 60) -> str:
     return text if len(text) <= length else text[: length - 1] + "…"
 
 
-def unknown(thing: str, name: str, known: Iterable[str]) -> Fault:
-    """Return the fault for an unknown variable or key, which suggests the most similar of the
-    `known` names.
+def unknown(thing: str, name: str, value: object, known: Mapping[str, Option]) -> Fault:
+    """Return the fault for an unknown variable or key. It suggests one of the `known` names only if `name` is
+    a slip for that, and the value fits it.
     """
     names = sorted(known)
-    near = difflib.get_close_matches(name, names, n=1, cutoff=0.75)
-    if near:
-        return Fault(f"{thing} is not known: did you mean `{near[0]}`", f"rename `{name}` to `{near[0]}`")
+    if near := slips.meant(name, names):
+        with suppress(ValueError):
+            # What a template gives is not known yet.
+            if "{{" not in str(value):
+                convert(value, known[near])
+            return Fault(f"{thing} is not known: did you mean `{near}`", f"rename `{name}` to `{near}`")
     listed = ", ".join(names) if len(names) <= 20 else "see docs/reference/variables.md"
     return Fault(f"{thing} is not known", f"remove `{name}`; known: {listed}")

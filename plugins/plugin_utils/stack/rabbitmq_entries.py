@@ -6,6 +6,8 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 from urllib.parse import quote
 
+from ...module_utils.rabbitmq.objects import OPERATOR
+from ..schema.broker import NO_TYPE
 from ..schema.value_types import Definition
 
 GENERATED = "length=32 chars=ascii_letters,digits"
@@ -52,18 +54,45 @@ def secret_terms(names: Iterable[Any], directory: str) -> list[str]:
 
 
 def users(entries: Sequence[Definition], generated: Sequence[str], vhost: str) -> list[Definition]:
-    """Return the RabbitMQ users in ``entries``, each with a password and permissions. ``generated`` are the
-    passwords for those without one, and ``vhost`` is for permissions that name no virtual host.
+    """Return the RabbitMQ users in ``entries``, each with permissions and a password or its hash.
+    ``generated`` are the passwords for those with neither, and ``vhost`` is for permissions that name
+    no virtual host.
     """
     return [
         {
             "tags": [],
             **entry,
-            "password": entry.get("password") or password,
-            "permissions": in_vhost(entry.get("permissions") or [], vhost),
-            "topic_permissions": in_vhost(entry.get("topic_permissions") or [], vhost),
+            **({} if "password_hash" in entry else {"password": entry.get("password") or password}),
+            "permissions": _permissions(entry.get("permissions") or [], vhost),
+            "topic_permissions": _permissions(entry.get("topic_permissions") or [], vhost),
         }
         for entry, password in zip(entries, generated, strict=True)
+    ]
+
+
+def _permissions(entries: Iterable[Definition], vhost: str) -> list[Definition]:
+    return [{key: value for key, value in one.items() if key != "user"} for one in in_vhost(entries, vhost)]
+
+
+def vhosts(entries: Iterable[Definition]) -> list[Definition]:
+    """Return the virtual hosts with the keys of an export's `metadata` at their top."""
+    merged = ({**entry.get("metadata", {}), **entry} for entry in entries)
+    unset = ("default_queue_type", NO_TYPE)
+    return [dict(pair for pair in one.items() if pair[0] != "metadata" and pair != unset) for one in merged]
+
+
+def exchanges(entries: Iterable[Definition]) -> list[Definition]:
+    """Return the exchanges without RabbitMQ's own, which `rabbitmqctl` exports but nobody may declare."""
+    return [entry for entry in entries if not entry["name"].startswith("amq.")]
+
+
+def parameters(entries: Iterable[Definition]) -> list[Definition]:
+    """Return the parameters; RabbitMQ 3.10 exports an operator policy's `definition` as a list of pairs."""
+    return [
+        {**entry, "value": {**entry["value"], "definition": dict(entry["value"]["definition"])}}
+        if entry["component"] == OPERATOR and "definition" in entry["value"]
+        else entry
+        for entry in entries
     ]
 
 
@@ -71,7 +100,7 @@ def secrets(entries: Iterable[Definition]) -> dict[str, str]:
     """Return the passwords of the RabbitMQ users in ``entries`` by their names in `inv secrets`:
     `user/<name>`.
     """
-    return {f"user/{entry['name']}": str(entry["password"]) for entry in entries}
+    return {f"user/{entry['name']}": str(entry["password"]) for entry in entries if "password" in entry}
 
 
 def plugins(parameters: Iterable[Definition]) -> list[str]:

@@ -5,11 +5,12 @@
 
 ## Virtual hosts, users and queues
 
-# Virtual hosts to create. README.md explains the keys of an entry: name, default_queue_type, may_keep_type, limits.
+# Virtual hosts to create. README.md explains the keys of an entry: name, default_queue_type, description, tags, may_keep_type,
+# limits.
 rabbitmq_vhosts: []
 
-# Users to create. The user `guest` is removed unless you list it. README.md explains the keys of an entry: name, password, tags,
-# permissions, topic_permissions, limits.
+# Users to create. The user `guest` is removed unless you list it. README.md explains the keys of an entry: name, password,
+# password_hash, hashing_algorithm, tags, permissions, topic_permissions, limits.
 rabbitmq_users: []
 
 # Name of an administrator in `rabbitmq_users`. Needed to prune, to replace a queue and to restart a cluster node by node.

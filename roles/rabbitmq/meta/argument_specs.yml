@@ -21,6 +21,13 @@ argument_specs:
             description: Type of queues that are declared without one.
             type: str
             choices: [classic, quorum, stream]
+          description:
+            description: What a new virtual host is for.
+            type: str
+          tags:
+            description: The tags of a new virtual host.
+            type: list
+            elements: str
           may_keep_type:
             description: Whether to accept another default queue type on a RabbitMQ that is too old to change it.
             type: bool
@@ -31,6 +38,7 @@ argument_specs:
             default: {}
       rabbitmq_users:
         description: Users to create. The user `guest` is removed unless you list it.
+        required_one_of: [[password, password_hash]]
         type: list
         elements: dict
         default: []
@@ -40,10 +48,17 @@ argument_specs:
             required: true
             description: Login name.
           password:
-            description: Password; any characters are allowed.
+            description: Password; any characters are allowed. A user has either this or `password_hash`.
             type: str
-            required: true
             no_log: true
+          password_hash:
+            description: The password's hash from an export of RabbitMQ; empty for a user who cannot log in with a password.
+            type: str
+            no_log: true
+          hashing_algorithm:
+            description: How that hash was made; SHA-256 unless given.
+            type: str
+            choices: [rabbit_password_hashing_sha256, rabbit_password_hashing_sha512, rabbit_password_hashing_md5]
           tags:
             type: list
             elements: str

@@ -64,7 +64,7 @@ KNOWN, PREFIXES = questions.names({"redis": {"redis_port": Option(description=""
     ],
 )
 def test_a_misspelt_variable_is_refused(name: str, message: str, hint: str) -> None:
-    (fault,) = variables.unknown_names([name, "stack_bind"], KNOWN, PREFIXES)
+    (fault,) = variables.unknown_names({name: "{{ any }}", "stack_bind": ""}, KNOWN, PREFIXES)
     assert fault.message.startswith(message)
     assert hint in fault.hint
 
@@ -73,7 +73,23 @@ def test_a_misspelt_variable_is_refused(name: str, message: str, hint: str) -> N
     "name", ["ansible_user", "slack_user", "service_account", "my_stack_queues", "wiring_x", "inventory_dir"]
 )
 def test_variables_of_others_are_left_alone(name: str) -> None:
-    assert variables.unknown_names([name], KNOWN, PREFIXES) == []
+    assert variables.unknown_names({name: 1}, KNOWN, PREFIXES) == []
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "is_renamed"),
+    [
+        ("stack_queus", ["a"], True),
+        ("stack_queus", {"a": 1}, False),
+        ("stack_logfile", "/var/log/a", False),
+        ("stack_admin_password_hash", "AAAA", False),
+    ],
+)
+def test_a_name_is_suggested_only_for_a_slip_whose_value_fits(
+    name: str, value: Any, is_renamed: bool
+) -> None:
+    (fault,) = variables.unknown_names({name: value}, KNOWN, PREFIXES)
+    assert fault.hint.startswith("rename" if is_renamed else "remove")
 
 
 SPEC: dict[str, dict[str, Any]] = {
