@@ -9,24 +9,12 @@ from typing import TYPE_CHECKING, TypedDict
 
 from ...host.machine import Disk, HostName, Memory, System
 from ...host.ports import Listener
+from ...messages.hints import Note, ProcessNote
 from ...network.database_login import DatabaseFault as DatabaseFault
 from ...records.ledger_entry import Difference
 
 if TYPE_CHECKING:
     from ...releases.history import InUse
-
-
-class Note(TypedDict):
-    """A sentence for the user, and the command that helps."""
-
-    message: str
-    hint: str
-
-
-class ProcessNote(Note, total=False):
-    """A message with a hint for the user; `pid` is set when it is about one process."""
-
-    pid: int
 
 
 class Seal(TypedDict):
