@@ -10,7 +10,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import DEFAULT_APP
-from ansible_collections.rabbitry.stack.plugins.module_utils.messages import denied_write
+from ansible_collections.rabbitry.stack.plugins.module_utils.explanation import denied_write
 
 from rabbitry import report
 from rabbitry.call.application import Application, Sent

@@ -7,7 +7,7 @@ from dataclasses import replace
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import problems_caused_by
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.service import UNKNOWN
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.failure_report import IN_THE_WAY
+from ansible_collections.rabbitry.stack.plugins.module_utils.explanation.report import IN_THE_WAY
 
 # The beginnings of the line that a finding gets.
 SURE, GUESSED = "a known error: ", "perhaps a known error: "

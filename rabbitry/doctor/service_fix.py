@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.explanation.differences import of_service
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import resting
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.differences import of_service
 
 from rabbitry import report
 from rabbitry.ansible import run_log

@@ -10,8 +10,8 @@ from functools import cached_property
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import FINDINGS, NOTHING_WRONG
+from ansible_collections.rabbitry.stack.plugins.module_utils.explanation.report import MORE
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.failure_report import MORE
 
 from rabbitry import report, terminal_text
 from rabbitry.errors import Fault, listed

@@ -34,13 +34,13 @@ NOT_PROSE = (".txt", ".lock", ".md")
 CONDITION = re.compile(r"(.*\.)?(_?(is|has|with|uses|needs)_\w+|bool|any|all|startswith|endswith)")
 # What a text or a list may be repeated by, besides numbers, constants and sums.
 COUNT = re.compile(r"(len|min|max)\(.*|[A-Z_]+|count|times|timed|node\.level|.*_mark\.column")
-OWN_TEXT = re.compile(r"(.*\.)?(message|hint|sentence)|.*\['(message|hint|msg|fault|why)'\]")
+OWN_TEXT = re.compile(r"(.*\.)?(message|hint|sentence)|.*\.fault|.*\['(message|hint|msg|fault|why)'\]")
 SEARCHES = {"search", "match", "fullmatch", "findall", "finditer"}
 TAKES_APART = {"startswith", "endswith", "split", "rsplit", "partition", "rpartition", "find", "index"}
 # (file, expression) of what may read a message.
 MAY_READ = {
     # Evidence that an earlier release has saved has only the words.
-    ("celery_app.py", "NO_PYTHON in evidence.app['fault']"),
+    ("celery_app.py", "NO_PYTHON in evidence.app.fault"),
     ("host.py", "NOT_RUNNING in change['why']"),
     ("rabbitmq_node.py", "UNREADABLE not in sentence"),
     ("rabbitmq_start.py", "re.search(f'{COOKIE}` is {user}', sentence)"),

@@ -6,8 +6,8 @@ import shlex
 from collections import Counter
 from collections.abc import Collection, Iterable
 
+from ..explanation.report import FIX_PERMISSIONS as FIX_PERMISSIONS
 from ..records.ledger_entry import PERMISSIONS, Difference
-from ..services.failure_report import FIX_PERMISSIONS as FIX_PERMISSIONS
 
 # The beginning of the subject of a finding about a path that is missing, or has a wrong owner or mode.
 DIRECTORY = "directory "

@@ -9,6 +9,7 @@ from functools import cached_property
 from typing import Any, TypedDict
 
 from .. import from_json
+from ..explanation.report import Access
 from ..facts.sections.host import FactsSection, System
 from ..facts.sections.rabbitmq import BrokerDetails, Login
 from ..facts.sections.redis import Lock, RedisAnswer, RedisDetails
@@ -19,7 +20,6 @@ from ..in_application.fact_types import AppFacts
 from ..messages.durations import running_for
 from ..records.ledger_entry import CLOSED, Difference
 from ..services import out_of_service, resting
-from ..services.failure_report import Access
 from ..stack.broker_figures import BrokerAnswer, Queue
 from ..stack.model import BACKEND, BROKER, App, Stack
 from .limits import CRASHES, SHORT_LIFE

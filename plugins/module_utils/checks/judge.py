@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ..services.failure_report import IN_THE_WAY
+from ..explanation.report import IN_THE_WAY
 from ..stack.model import BACKEND, BROKER, Account, App, Stack
 from . import with_facts
 from .entry import Problem

@@ -6,10 +6,10 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from ..explanation import differences
+from ..explanation.report import IN_THE_WAY, UP, Access, Facts, no_access
 from ..facts.failure.own_error import own_error, supervisors_reason
 from ..records.ledger_entry import Difference
-from ..services import differences
-from ..services.failure_report import IN_THE_WAY, UP, Access, Facts, no_access
 from ..stack.model import Stack
 from .evidence import Evidence
 from .finding import DEFAULT_APP, ENTRY, QUEUE, TASK, Finding

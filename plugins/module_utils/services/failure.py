@@ -10,6 +10,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from ..explanation.differences import of_service
+from ..explanation.report import Access, Facts, no_access
 from ..facts.failure import access, drop_ins, needs
 from ..facts.failure.comparison import drift
 from ..facts.failure.own_error import own_error
@@ -21,8 +23,6 @@ from ..records.ledger import Entry, Ledger
 from ..records.ledger_entry import difference
 from .control import Control
 from .description import LAUNCH, Service
-from .differences import of_service
-from .failure_report import Access, Facts, no_access
 from .started_with import STARTED
 
 

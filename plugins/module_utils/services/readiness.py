@@ -15,8 +15,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from ..explanation import denied_write
 from ..facts.failure.own_error import last_start
-from ..messages import denied_write
 from ..messages.errors import Fault
 from ..messages.masking import masked
 from ..network import tls

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from ...explanation import denied_write
 from ...in_application.fact_types import OverdueTask
-from ...messages import denied_write
 from ...messages.durations import age
 from ...stack.model import COMPOSE, Stack, Worker
 from ..evidence import Evidence

@@ -6,10 +6,10 @@ import re
 import time
 from collections.abc import Iterator, Mapping
 
+from ...explanation.differences import of_service
 from ...host.ports import Listener
 from ...messages.phrases import NOT_RUNNING, shortened
 from ...records.ledger_entry import CLOSED, Difference
-from ...services.differences import of_service
 from ...stack.model import Stack
 from ..changes import by_subject, is_damage, opening, remedy
 from ..evidence import Evidence

@@ -5,9 +5,9 @@ from __future__ import annotations
 from functools import partial
 
 from ...checks.evidence import Evidence
+from ...explanation.report import Access, no_access
 from ...records import ledger
 from ...services import supervisor
-from ...services.failure_report import Access, no_access
 from ...stack.model import BACKEND, BROKER
 from ...waiting import in_time
 from .question import Question

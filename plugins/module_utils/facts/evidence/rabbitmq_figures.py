@@ -265,9 +265,9 @@ def _add_new_consumers(answer: BrokerAnswer, end: Endpoint, question: Question) 
                 _, counted = connection.count(queue.name) or (0, 0)
                 listed = queue.consumers if is_listed else counted
                 queue.consumers = min(listed, max(counted, workers[queue.name]))
-                if (new := min(counted, workers[queue.name]) - queue.consumers) > 0:
-                    answer.consumers = [*(answer.consumers or ()), *[Consumer(vhost, queue.name)] * new]
-                    queue.consumers += new
+                if (count := min(counted, workers[queue.name]) - queue.consumers) > 0:
+                    answer.consumers = [*(answer.consumers or ()), *[Consumer(vhost, queue.name)] * count]
+                    queue.consumers += count
 
 
 def managed_broker(question: Question, end: Endpoint) -> BrokerAnswer:

@@ -5,12 +5,12 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import Judge
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.known import KNOWN
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import host
+from ansible_collections.rabbitry.stack.plugins.module_utils.explanation.report import no_access
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import failing
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import (
     DockerFacts,
     Question,
 )
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.failure_report import no_access
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message

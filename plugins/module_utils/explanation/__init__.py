@@ -1,0 +1,1 @@
+"""Turns the facts about a failing service into lines and a hint, for the checks and for `up`."""
