@@ -1,5 +1,5 @@
 # Sets up the whole stack. Nothing is changed before every host has passed `validate`, which also puts each host into the groups
-# of the plays that have work there (plugins/plugin_utils/preflight/work_groups.py); `-e rabbitry_full=true` runs all roles.
+# of the plays that have work there (plugins/plugin_utils/work_groups.py); `-e rabbitry_full=true` runs all roles.
 # The plays' names are the lines that `./inv up` prints; those with `rabbitry_inner` are for `--verbose`.
 # With `--tags` the same groups have only the selected work (plugins/plugin_utils/tags.py).
 - name: Check everything first

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import time
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
-from pathlib import Path
-from typing import Any
 
 import yaml
 from ansible import constants as C
@@ -19,16 +17,14 @@ from ..module_utils.containers.engine import Engine
 from ..module_utils.facts.preflight.answer import HostFacts
 from ..module_utils.facts.preflight.request import ProbeRequest
 from ..module_utils.messages.hints import printed
-from ..plugin_utils import dry_state, passwords, reads, tags
+from ..plugin_utils import reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
 from ..plugin_utils.fingerprint import changed_parts
 from ..plugin_utils.inventory import numbers, variable_files, variables
 from ..plugin_utils.inventory.apps import applications, needs_others
-from ..plugin_utils.inventory.broker_kind import check_server
 from ..plugin_utils.inventory.programs import judge_packages
-from ..plugin_utils.inventory.resolve import Resolver
-from ..plugin_utils.plan import gather, role_values
+from ..plugin_utils.plan import gather
 from ..plugin_utils.preflight import (
     between_hosts,
     broker_change,
@@ -41,55 +37,20 @@ from ..plugin_utils.preflight import (
     running_releases,
     unchanged,
 )
-from ..plugin_utils.preflight.containers import judge_contained
+from ..plugin_utils.preflight.checked_inventory import Inventory, Vars, judge_host, read_roles
 from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import host_facts
-from ..plugin_utils.preflight.host import judge, judge_disks, judge_records
+from ..plugin_utils.preflight.host import judge_disks
 from ..plugin_utils.preflight.managed import managed_logins
-from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles, with_places
+from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
 from ..plugin_utils.run_record import DeployRecord, HostRecord
-from ..plugin_utils.schema.option import Option
-from ..plugin_utils.schema.stack_types import StackVariables
 from ..plugin_utils.source.application import Application, sources
 from ..plugin_utils.stack import brokers as broker_kinds
 from ..plugin_utils.stack import cluster_nodes
-from ..plugin_utils.stack.application_facts import remember
-from ..plugin_utils.stack.celery_versions import LEADING
 from ..plugin_utils.stack.description import stack_hosts
 from .from_disk import ModuleRunner
 
 load = partial(yaml.load, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
-
-Vars = dict[str, Any]
-
-
-@dataclass(frozen=True, kw_only=True)
-class Inventory:
-    """One host's resolved and checked inventory variables, and the `faults` that were found so far.
-
-    `given` are all variables, `values` the resolved `stack_*` ones, `stack` the valid ones of these.
-    `selected` says whether roles may run on the host. `kept` are the labels of the applications whose
-    releases stay as they are.
-    """
-
-    given: Vars
-    resolver: Resolver
-    roles: dict[str, dict[str, Option]]
-    values: Vars
-    stack: StackVariables
-    target: questions.TargetHost
-    selected: bool
-    kept: list[str]
-    planned: gather.Planned
-    faults: list[Fault]
-
-    @property
-    def hosts(self) -> list[str]:
-        return stack_hosts(self.given["groups"])
-
-    @property
-    def state(self) -> Path:
-        return Path(str(self.stack["stack_state_dir"]))
 
 
 class ActionModule(ModuleRunner):
@@ -319,53 +280,6 @@ class ActionModule(ModuleRunner):
         return engine
 
 
-def read_roles(
-    inventory: Inventory, fetched: dict[str, Application], facts: HostFacts, engine: Engine | None
-) -> tuple[ProbedHost, str]:
-    """Resolve and check the roles' variables, which may use the host's facts; adds to the inventory's faults.
-
-    Returns the host, and the name of the stack's compose project.
-    """
-    given, stack, resolver, faults = inventory.given, inventory.stack, inventory.resolver, inventory.faults
-    for app in applications(stack):
-        venv = None if engine else facts["applications"].get(app["label"], {}).get("venv")
-        if not faults and app["label"] not in inventory.kept and (venv or not app["venv"]):
-            pins = venv["packages"] if venv else fetched[app["label"]].celery
-            remember(str(inventory.state), app["label"], pins={n: pins[n] for n in LEADING if n in pins})
-        if not faults and "brokers" in inventory.target.own_groups:
-            remember(str(inventory.state), app["label"], needs_quorum=facts["needs_quorum"])
-    ansible_facts = {**given.get("ansible_facts", {}), **host_facts(facts, None, engine)}
-    probed = replace(resolver, given={**given, "ansible_facts": ansible_facts})
-    names = [name for options in inventory.roles.values() for name in options if name in given]
-    role_variables, unresolved = role_values.role_variables(probed, names)
-    # After a fault in the inventory, the roles' variables that use the same value would only repeat it.
-    faults += [] if faults else unresolved
-    for variables_of_app in role_variables:
-        faults += variables.read_roles(variables_of_app, inventory.roles, inventory.planned.refused)
-    faults += check_server(stack, role_variables[0])
-    faults[:] = dict.fromkeys(faults)
-    target = inventory.target
-    if facts["package_manager"] == "dnf":
-        # Only the command for firewalld needs the address of every host, and each takes time to resolve.
-        target = replace(target, addresses=resolver.of_hosts("stack_address", inventory.hosts))
-    built = [app for app in applications(stack) if app["label"] not in inventory.kept and not faults]
-    host = ProbedHost(
-        target=inventory.target,
-        stack=stack,
-        apps=applications(stack),
-        sources=fetched,
-        kept=inventory.kept,
-        role_variables=role_variables,
-        role_options=inventory.roles,
-        wanted=questions.host_needs(stack, role_variables[0], target),
-        facts=facts,
-        engine=engine,
-        current=gather.current_of(given),
-        of_variable_files=variable_files.warnings(given, inventory.state, built),
-    )
-    return host, resolver.values(["wiring_project"], given)[0].get("wiring_project", "")
-
-
 def save_record(
     inventory: Inventory, record: HostRecord | None, fetched: dict[str, Application], read: reads.Reads
 ) -> None:
@@ -373,35 +287,3 @@ def save_record(
     found = read.result(without=[C.ANSIBLE_HOME, C.DEFAULT_LOCAL_TMP], state=inventory.state)
     taken = [application for label, application in fetched.items() if label not in inventory.kept]
     unchanged.save(inventory.state, C.DEFAULT_LOCAL_TMP, inventory.target.host, record, taken, found)
-
-
-def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str]:
-    """Check the probed host, or Docker and its compose `project` for a stack in containers. Adds the faults
-    to `inventory.faults`, and returns the warnings.
-    """
-    given, faults, facts, engine = inventory.given, inventory.faults, host.facts, host.engine
-    warnings: list[str] = []
-    if engine:
-        connection = str(given.get("ansible_connection", "ssh"))
-        faults += judge_contained(facts, engine, host.wanted, project, inventory.hosts, connection, host.apps)
-    else:
-        wanted = host.wanted
-        if facts["strangers"]:
-            names = [f"ansible_{name}" for name in ("connection", "host", "port", "user")]
-            way, _ = inventory.resolver.values([name for name in names if name in given], given)
-            wanted = with_places(host, inventory.hosts, way, variable_files.append_command(given, wanted.env))
-        of_system, warnings = judge(facts, wanted)
-        of_records, about_records = judge_records(facts, wanted, is_full=bool(given.get("rabbitry_full")))
-        faults += of_system + of_records
-        warnings += about_records
-    faults += host.faults()
-    if not engine and not given.get("rabbitry_new_passwords"):
-        faults += passwords.judge(
-            facts,
-            dry_state.state_for_run(inventory.state),
-            str(host.stack["stack_env"]),
-            host.target.host,
-        )
-    of_sources, about_sources = host.judge_sources(given)
-    faults += of_sources
-    return warnings + host.warnings() + about_sources

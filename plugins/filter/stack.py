@@ -24,7 +24,6 @@ from ..plugin_utils import (
 from ..plugin_utils.inventory import environment, variable_files
 from ..plugin_utils.inventory.unasked import unasked
 from ..plugin_utils.plan import refit
-from ..plugin_utils.preflight.work_groups import known_groups, work_groups
 from ..plugin_utils.schema import written
 from ..plugin_utils.stack import (
     absent_hosts,
@@ -45,6 +44,7 @@ from ..plugin_utils.stack import (
     urls,
 )
 from ..plugin_utils.tags import shared_tag
+from ..plugin_utils.work_groups import known_groups, work_groups
 
 FILTERS: dict[str, Callable[..., Any]] = {
     function.__name__: function

@@ -54,7 +54,7 @@ def test_plays_name_no_group_that_an_inventory_lacks() -> None:
 def test_each_group_of_a_play_is_filled_somewhere() -> None:
     patterns = [play["hosts"].split("'")[1] for play in PLAYS if "known_groups" in play["hosts"]]
     named = {name for pattern in patterns for name in re.findall(r"[a-z_]+", pattern)}
-    fillers = [*YAML, "plugins/plugin_utils/preflight/work_groups.py", "roles/redis/tasks/find_master.yml"]
+    fillers = [*YAML, "plugins/plugin_utils/work_groups.py", "roles/redis/tasks/find_master.yml"]
     lines = [line for path in fillers for line in text(path).splitlines() if "hosts:" not in line]
     filled = {*GROUPS, *(f"rabbitry_{role}" for role in ROLES), *re.findall(r"\w+", " ".join(lines))}
     assert "rabbitry_stale" in named and named <= filled

@@ -10,9 +10,9 @@ from ...module_utils.packages.upgrades import ROLES
 from ...module_utils.rabbitmq.erlang_cookie import refusal
 from ...module_utils.rabbitmq.upgrades import upgrade_refusal
 from ...module_utils.version import numbers
+from ..derivatives import base_distribution
 from ..fault import Fault
 from ..supported import REFUSED, support
-from .derivatives import base_distribution
 
 SERVER = "rabbitmq-server"
 REBUILD = (

@@ -9,11 +9,11 @@ from ...module_utils.facts.preflight.answer import HostFacts
 from ...module_utils.host.machine import System
 from ...module_utils.host.ports import Listener
 from ...module_utils.version import numbers
+from ..derivatives import base_distribution
 from ..fault import Fault
 from ..schema.app_types import App
 from ..stack.apps import variable_of
 from .application import existing_directory
-from .derivatives import base_distribution
 from .ports import WantedPort, held_port_fault, overlap
 from .wanted import Wanted
 

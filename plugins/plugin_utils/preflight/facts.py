@@ -8,8 +8,8 @@ from ...module_utils.containers.engine import Engine
 from ...module_utils.facts.preflight.answer import HostFacts
 from ...module_utils.host.layout import LINUX
 from ...module_utils.host.machine import System
+from ..derivatives import base_distribution
 from .broker import system_release
-from .derivatives import base_distribution
 
 # Ansible's fact `distribution` by the ID in os-release, where it is not just the capitalised ID.
 DISTRIBUTIONS = {

@@ -6,10 +6,10 @@ from collections.abc import Iterator, Sequence
 
 from ...module_utils.facts.preflight.answer import NO_PACKAGE, HostFacts
 from ...module_utils.host.machine import System
+from ..derivatives import SYSTEMS, base_distribution
 from ..fault import Fault
 from ..stack.rabbitmq_vendor import ERLANG_OF_DISTRIBUTION
 from ..supported import EXPECTED, REFUSED, TABLE, TESTED, UNKNOWN, support
-from .derivatives import SYSTEMS, base_distribution
 
 # The names of the processor for which the vendor builds Erlang.
 AMD64 = ("x86_64", "amd64")

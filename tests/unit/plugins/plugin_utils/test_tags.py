@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import ROLES
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, tags
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import roles
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_groups import work_groups
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.work_groups import work_groups
 
 from tests.support.repository import ROOT, load
 from tests.unit.shared.preflight.host_work import BUSY, HOST, PLAN

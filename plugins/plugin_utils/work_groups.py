@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from typing import NotRequired, TypedDict
 
-from ..schema.app_types import App
-from .facts import Work
+from .preflight.facts import Work
+from .schema.app_types import App
 
 # {role: a further group whose play is a part of it}. With tags each role also installs its own packages.
 OF_ROLE = {

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.work_groups import (
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.work_groups import (
     known_groups,
     work_groups,
 )

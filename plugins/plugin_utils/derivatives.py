@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ...module_utils.host.machine import System
-from ...module_utils.version import numbers
+from ..module_utils.host.machine import System
+from ..module_utils.version import numbers
 
 # The name of a system in the table of supported releases, by the ID in its os-release.
 SYSTEMS = {
