@@ -263,7 +263,8 @@ class Progress:
                 phase.failed += event.is_bad
         if isinstance(event, Result) and not event.is_bad:
             self.faults += event.faults
-            self.remark(event.remarks)
+            # They stand below the line of the current phase, each once in a run.
+            self._remarks += [text for text in event.remarks if text not in self._remarks]
         if isinstance(event, Result) and (
             self.verbose or (event.is_bad and not self.leaves_failure_to_error)
         ):
@@ -271,10 +272,6 @@ class Progress:
             note(f"    {word:<11} {event.seconds:5.1f} s  {event.host}: {event.task}")
         if phase:
             self._draw(f"{phase.title}: {phase.task}" if phase.task else phase.title)
-
-    def remark(self, lines: Iterable[str]) -> None:
-        """Print these lines below that of the current phase; each comes once in a run."""
-        self._remarks += [text for text in lines if text not in self._remarks]
 
     def tell(self, text: str) -> None:
         """Show how far the current work is; only a terminal shows it."""

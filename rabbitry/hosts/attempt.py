@@ -31,7 +31,6 @@ class Attempt:
     run: str
     despite_failures: bool = False
     verbose: bool = False
-    notes: list[Fault] = field(default_factory=list)
     switches: list[events.Result] = field(default_factory=list)
     """The results of the hosts that have switched to a release, and can go back."""
     result: Result = field(default_factory=Result)
@@ -69,13 +68,13 @@ class Attempt:
             # A page that fails refutes no release, so it needs no excuse.
             if before or finding.slug != "celery/page_failing":
                 self.result.doubts.append(f"`{finding.subject}` keeps failing{before}")
-                self.notes = [note for note in self.notes if note.subject != finding.subject]
+                unprinted.drop(Fault("", subject=finding.subject))
         return findings
 
     def go_back(self, back: WayBack, error: StackError) -> StackError:
         """Give all hosts their former release after `error`, and return the error that says so."""
         faults = failed_deploy.roll_back(back, [*error.faults, *self._overdue()], verbose=self.verbose)
-        unprinted.add(still_true(unprinted.take()))
+        forget_calls_for_deploy()
         running = releases.where_each_runs(self.environment, back.stack)
         return StackError.of(faults, error.exit_code, [*error.ending, *running])
 
@@ -83,7 +82,8 @@ class Attempt:
         """Record whether the release is proven, and end with the sentences about what is `running`. Raises
         StackError if no task has succeeded although some should have, or if tasks were `killed`.
         """
-        result, kinds, faults = self.result, [note.kind for note in self.notes], list(killed)
+        result, faults = self.result, list(killed)
+        kinds = {note.kind for switch in self.switches for note in switch.notes}
         result.doubts += ["a task looks worse than before"] if "in_doubt" in kinds else []
         if result.has_succeeded is False:
             result.failures += ["a smoke task has not run"] if "smoke_task_waits" in kinds else []
@@ -115,6 +115,6 @@ class Attempt:
         ]
 
 
-def still_true(warnings: Iterable[Fault]) -> list[Fault]:
-    """Leave out the warnings that ask for a deployment, which were about the time before this one."""
-    return [warning for warning in warnings if warning.kind != "needs_deploy"]
+def forget_calls_for_deploy() -> None:
+    """Drop the warnings that ask for a deployment, which were about the time before this one."""
+    unprinted.add([warning for warning in unprinted.take() if warning.kind != "needs_deploy"])

@@ -80,8 +80,7 @@ def deploy(attempt: Attempt, stack: Stack, progress: Progress, *, any_commit: bo
                 hint = paging(log)
                 raise StackError("the deployment was interrupted", hint, exit_code=INTERRUPTED) from error
         # The playbook's preflight would repeat the warnings about the hosts and the source.
-        attempt.notes += [*notes, *map(Fault, change.warnings)] if is_done else []
-        attempt.notes += events.notes(steps.results)
+        events.unprinted.add([*notes, *map(Fault, change.warnings)] if is_done else [])
         return is_done
     return False
 
@@ -153,9 +152,7 @@ class _Steps:
         verdict = replacement.judge({self.stack.app.name: replaced}, deploys=True, any_commit=self.any_commit)
         if verdict.faults:
             raise StackError.of(verdict.faults)
-        self.progress.remark(verdict.remarks)
-        self.results.append(Result(host, "Preflight", "ok", 0, "", "", (), (), tuple(verdict.warnings)))
-        self.progress.hear(self.results[-1])
+        self.progress.hear(Result(host, "Preflight", "ok", 0, "", "", (), (), remarks=verdict.remarks))
 
     def _mark(self, hosts: Sequence[Connection], state: host_lock.State) -> None:
         lost = {absent.host_of(fault) for fault in events.faults(self.results)}

@@ -30,8 +30,7 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
     environment, stack = back.environment, back.stack
     if not absent.has_begun_change(environment):
         return list(faults)
-    counts = [fault for fault in faults if fault.kind == "failed_runs"]
-    causes = back.without_lost(fault for fault in faults if fault not in counts)
+    causes = back.without_lost(faults)
     is_back = not any(fault.kind == "no_way_back" for fault in causes)
     tried, before, staying = dict[str, Deployment](), dict[str, ReleaseHistory](), list[Fault]()
     try:
@@ -44,11 +43,9 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
             is_back &= all(in_use.values())
     except StackError as worse:
         causes, is_back = [*causes, *worse.faults], False
-    labels = {label_of(use.release, use.venv) for use in tried.values()}
-    failed = max((int(one.subject) for one in counts), default=0)
-    kept = trial.kept_messages(environment, stack, labels, failed)
-    # A host counts the failed tasks before the others are back, so two numbers would seem to disagree.
-    tasks = [*counts[-1:], *kept] if verbose else kept or counts[-1:]
+    tasks = trial.failed_runs(
+        environment, stack, {label_of(use.release, use.venv): use.since for use in reversed(tried.values())}
+    )
     causes, left = _once(causes), _once([*back.progress.faults, *staying, *tasks])
     if back.lost:
         return [*back.lost_hosts(), *causes, *left]
@@ -61,7 +58,9 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
     details = _describe(causes, verbose=verbose)[len(_wrapped([cause.message])) :]
     outcome = [*_wrapped([_verdict(tried, before)]), *_describe(left, verbose=verbose)]
     lines = dropwhile(lambda line: not line, [*details, "", *outcome])
-    return [Fault("\n".join(sentence), kept[0].hint if kept else cause.hint, tuple(lines))]
+    return [
+        Fault("\n".join(sentence), next((one.hint for one in tasks if one.hint), cause.hint), tuple(lines))
+    ]
 
 
 def _once(faults: Iterable[Fault]) -> list[Fault]:

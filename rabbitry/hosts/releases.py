@@ -20,7 +20,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin imp
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import APPLICATION_GROUPS
 
-from rabbitry import events, report, terminal_text
+from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
@@ -225,20 +225,10 @@ def roll_back(
     environment: Environment, stack: Stack, pairs: Mapping[str, Release], run: str, progress: Progress
 ) -> None:
     """Roll each host back, worker by worker, to the release and virtual environment that `pairs` has for its
-    name. `run` is the name under which the hosts record this rollback. Prints the hosts' warnings.
+    name. `run` is the name under which the hosts record this rollback.
     """
     extra = {"rabbitry_app": stack.app.name, "rabbitry_pairs": pairs, "rabbitry_run": run}
-    heard: list[events.Event] = []
-
-    def hear(event: events.Event) -> None:
-        heard.append(event)
-        progress.hear(event)
-
-    try:
-        playbooks.run("rollback", environment, extra=extra, listen=hear)
-    finally:
-        progress.end()
-        report.warnings(events.notes(event for event in heard if isinstance(event, events.Result)))
+    playbooks.run("rollback", environment, extra=extra, listen=progress.hear)
 
 
 def print_change(before: Mapping[str, ReleaseHistory], after: Mapping[str, ReleaseHistory]) -> None:

@@ -4,12 +4,17 @@ from __future__ import annotations
 
 import shlex
 import time
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import UNFINISHED
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept, record
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import rows_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import (
+    MINUTE,
+    UNFINISHED,
+    label_of,
+)
 
 from rabbitry import report
 from rabbitry.errors import Fault, StackError
@@ -64,23 +69,12 @@ def app_option(environment: Environment, stack: Stack) -> str:
     return f" --app {shlex.quote(stack.app.name)}" if len(Stack.load(environment.stack).apps) > 1 else ""
 
 
-def once_for_each_task(notes: Iterable[Fault]) -> list[Fault]:
-    """Return the warnings `notes` without repeats: when several workers warn that the same task is slower, or
-    was not judged, only the first warning stays.
-    """
-    first: dict[object, Fault] = {}
-    for note in notes:
-        first.setdefault(note.subject or note, note)
-    return list(first.values())
+def failed_runs(environment: Environment, stack: Stack, began: Mapping[str, float]) -> list[Fault]:
+    """Count the tasks that failed or did not end under a refused release, and say how to resend them.
 
-
-def kept_messages(
-    environment: Environment, stack: Stack, labels: Collection[str], failed: int
-) -> list[Fault]:
-    """Say how to resend the tasks that failed or did not end under a refused release, by one fault for each
-    of its `labels` that has any. The hosts have counted at least so many tasks that `failed`.
+    `began` has the time of the switch for each label of that release; each gets a fault if it has any.
     """
-    if not (stack.app.task_outcomes and labels):
+    if not (stack.app.task_outcomes and began):
         return []
     try:
         with (
@@ -88,20 +82,24 @@ def kept_messages(
             redis_session.opened(clients) as redis,
         ):
             saved = kept.saved(redis, time.time())
+            minutes = record.buckets(redis, MINUTE, time.time(), record.KEPT[MINUTE])
     except StackError as error:
         message = f"it is unknown whether tasks have failed under the new release: {error}"
         return [Fault(message, "./inv tasks --failed")]
     faults = []
-    for label in sorted(labels):
-        if not (messages := [one for one in saved if one.is_labelled(label)]):
-            continue
+    for label, since in sorted(began.items()):
+        messages = [one for one in saved if one.is_labelled(label)]
         unfinished = sum(one.exception == UNFINISHED for one in messages)
-        missing = max(0, failed - (len(messages) - unfinished)) if len(labels) == 1 else 0
+        rows = (row for row in rows_of(minutes, since - MINUTE) if label_of(row.release, row.venv) == label)
+        failed = sum(row.counts.with_discarded_as_failed(also_expired=False).failed for row in rows)
+        missing = max(0, failed - (len(messages) - unfinished))
         counts = (len(messages) - unfinished + missing, "had an error"), (unfinished, "did not finish")
         what = " and ".join(f"{counted(number, 'run')} {how}" for number, how in counts if number)
-        whose = "its task is" if len(messages) + missing == 1 else "their tasks are"
-        message = f"until the rollback was complete, {what}; {whose} saved"
-        message += f", except for {missing:,}" if missing else ""
-        command = f"./inv tasks --failed {label} --again{app_option(environment, stack)}"
-        faults.append(Fault(message, f"{command}   # sends the saved tasks again"))
+        message, hint = f"until the rollback was complete, {what}", ""
+        if messages:
+            whose = "its task is" if len(messages) + missing == 1 else "their tasks are"
+            message += f"; {whose} saved" + (f", except for {missing:,}" if missing else "")
+            hint = f"./inv tasks --failed {label} --again{app_option(environment, stack)}"
+            hint += "   # sends the saved tasks again"
+        faults += [Fault(message, hint)] if what else []
     return faults

@@ -12,6 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.errors import Fault
+from rabbitry.events import unprinted
 from rabbitry.hosts import releases
 from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.roster.record import SECONDS, Missed, Roster
@@ -94,6 +95,7 @@ def caught_up(
             with report.progress() as progress:
                 releases.roll_back(environment, own, pairs, releases.new_run(), progress)
                 prove(environment, own, progress)
+            report.warnings(unprinted.take())
         for host in differing.keys() - pairs.keys():
             faults[host] = _differs(own.app, host, histories, wanted, is_whole)
     behind = {host: what for host, what in roster.behind.items() if host not in done or host in faults}

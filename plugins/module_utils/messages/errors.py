@@ -20,7 +20,6 @@ Kind = Literal[
     "no_export",
     "smoke_task_waits",
     "in_doubt",
-    "failed_runs",
     "no_way_back",
 ]
 

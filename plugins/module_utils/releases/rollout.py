@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..host.new_python import mismatch
-from ..messages.errors import Fault
 from ..records import seal
 from ..records.ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
@@ -32,12 +31,11 @@ UP = "up"
 
 
 class TakenBack(DeploymentError):
-    """A release has failed with `fault`, and the one before runs again. `harm` counts its failed tasks."""
+    """A release has failed with `fault`, and the one before runs again."""
 
-    def __init__(self, outcome: str, fault: ServiceFault, harm: Fault | None) -> None:
-        message = f"{outcome}: {fault.message}" + (f"; {harm.message}" if harm else "")
-        super().__init__(message, fault.hint, fault.log)
-        self.fault, self.harm = fault, harm
+    def __init__(self, outcome: str, fault: ServiceFault) -> None:
+        super().__init__(f"{outcome}: {fault.message}", fault.hint, fault.log)
+        self.fault = fault
 
 
 class NoWayBack(DeploymentError):
@@ -269,8 +267,7 @@ class Rollout:
             if is_other_release
             else f"environment {previous.venv[:SHORT]}"
         )
-        harm = self.trial.harm() if self.trial else None
-        raise TakenBack(f"{new} was rolled back and {old} runs again", fault, harm)
+        raise TakenBack(f"{new} was rolled back and {old} runs again", fault)
 
     def _replace_bad(self, failed: Failed, previous: Release, deployments: History) -> Failed | None:
         """Stop the workers of the bad release from beginning tasks, and restart all services with the

@@ -12,7 +12,6 @@ from typing import TypedDict
 from ..host.layout import TEMPORARY
 from ..in_application.worker import SmokeEnd
 from ..messages.durations import brief
-from ..messages.errors import Fault
 from ..messages.masking import masked
 from ..messages.phrases import some_names
 from ..outcomes import proof, record, workers
@@ -32,8 +31,6 @@ POLL = 0.5
 # Seconds for which a smoke task may wait for its start, and after another one has waited in vain.
 PATIENCE, SHORT_PATIENCE = 30.0, 3.0
 LINES = 15
-# The kinds of the warnings about a smoke task that has not run, and about a task that looks worse.
-SMOKE_WAITS, IN_DOUBT = "smoke_task_waits", "in_doubt"
 HINT = "./inv tasks --failed   # `./inv deploy --despite-failures` deploys it anyway"
 HINT_OVERDUE = "./inv deploy --despite-failures   # deploys it anyway, if the task is meant to take so long"
 
@@ -76,7 +73,6 @@ class Trial:
         self.judged: dict[str, Judged] = {}
         """Each task of the release, with its runs on the workers of this host."""
         self.old = self.new = Release("", "")
-        self.earlier: list[Row] = []
         self.usual: dict[str, Counts] = {}
         self.totals: dict[str, record.Total] = {}
         self._old_workers: list[Worker] = []
@@ -92,10 +88,10 @@ class Trial:
         with self._reading():
             if not self.compares:
                 return
-            self.earlier = self._rows()
-            others = [row for row in self.earlier if Release(row.release, row.venv) not in (new, *refused)]
+            earlier = self._rows()
+            others = [row for row in earlier if Release(row.release, row.venv) not in (new, *refused)]
             # A rare task may not have run under the old release yet.
-            self.usual = by_task(others) | _counts_of_release(old, self.earlier)
+            self.usual = by_task(others) | _counts_of_release(old, earlier)
             self.totals = {total.task: total for total in record.totals(self.remote)}
 
     def expect(self, service: Service) -> None:
@@ -225,7 +221,7 @@ class Trial:
             self.notes.append({"message": message, "hint": "./inv tasks --failed", "subject": subject})
         for doubt in verdict.doubts[:1]:
             message = f"{_sentence(doubt, service, verdict, look)}: too few for a verdict"
-            self.notes.append({"message": message, "hint": "./inv tasks --failed", "kind": IN_DOUBT})
+            self.notes.append({"message": message, "hint": "./inv tasks --failed", "kind": "in_doubt"})
 
     def run_smoke_tasks(self, service: Service) -> None:
         """Send the inventory's smoke tasks one after another; raises TasksFail for the first that fails.
@@ -244,7 +240,7 @@ class Trial:
                     self.judged[task.name]["ended"] += 1
                 continue
             if end["state"] == "PENDING" and (why := self._why_waiting(service, end)):
-                note = {"message": f"{name} was not judged: {why}", "kind": SMOKE_WAITS}
+                note = {"message": f"{name} was not judged: {why}", "kind": "smoke_task_waits"}
                 self.notes.append({**note, "hint": f"./inv tasks {end['id']}   # shows its outcome"})
                 patience = SHORT_PATIENCE
                 continue
@@ -278,38 +274,11 @@ class Trial:
             return f"it waits behind other tasks in queue {queue}"
         return "" if consumed else f"it is still waiting in queue {queue}, for an unknown reason"
 
-    def harm(self) -> Fault | None:
-        """How many tasks have failed under the new release, with that number as `subject`; None for none.
-
-        Call it after that release's workers have ended.
-        """
-        with self._reading():
-            if self.compares and self.new.release:
-                counts = sum(self._counts_since_begin(self.new, self._rows()).values(), Counts())
-                if counts.failed:
-                    message = (
-                        f"in all, {counts.failed:,} of the new release's {counts.ended:,} runs had an error"
-                    )
-                    return Fault(
-                        message, "./inv tasks --failed", subject=str(counts.failed), kind="failed_runs"
-                    )
-        return None
-
     def _rows(self, days: int = record.KEPT[record.DAY]) -> list[Row]:
         """The counts of the application's tasks, in which a refused message has failed, as in `Runs`."""
         rows = rows_of(record.buckets(self.remote, record.DAY, time.time(), days))
         own = (row for row in rows if not row.task.startswith(FOREIGN))
         return [replace(row, counts=row.counts.with_discarded_as_failed(also_expired=False)) for row in own]
-
-    def _counts_since_begin(self, pair: Release, rows: Sequence[Row]) -> dict[str, Counts]:
-        """Count each task's outcomes under the release `pair` since this trial began, as {task: counts};
-        `rows` are the outcomes recorded until now. Earlier uses of that release do not count.
-        """
-        earlier = _counts_of_release(pair, self.earlier)
-        return {
-            task: counts - earlier.get(task, Counts())
-            for task, counts in _counts_of_release(pair, rows).items()
-        }
 
     def _error_for(self, service: Service, worse: Sequence[Worse], verdict: Verdict, look: Look) -> TasksFail:
         task, message = worse[0].tasks[0], _sentence(worse[0], service, verdict, look)

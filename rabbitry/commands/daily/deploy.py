@@ -10,8 +10,9 @@ from rabbitry.ansible import playbooks
 from rabbitry.dev_shared import dev_lock
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
+from rabbitry.events import unprinted
 from rabbitry.hosts import code_deploy, releases, unchanged
-from rabbitry.hosts.attempt import Attempt, still_true
+from rabbitry.hosts.attempt import Attempt, forget_calls_for_deploy
 from rabbitry.hosts.releases import new_run
 from rabbitry.hosts.way_back import WayBack
 from rabbitry.messages import trial
@@ -102,8 +103,7 @@ def _put_in_use(attempt: Attempt, stack: Stack, progress: Progress, *, any_commi
     extra |= {"rabbitry_despite_failures": "yes"} if attempt.despite_failures else {}
     extra |= {"rabbitry_any_commit": "yes"} if any_commit else {}
     import_meanwhile()
-    played = playbooks.run("deploy", attempt.environment, extra=extra, listen=attempt.listener(progress))
-    attempt.notes += played.notes
+    playbooks.run("deploy", attempt.environment, extra=extra, listen=attempt.listener(progress))
 
 
 def _print_summary(attempt: Attempt, stack: Stack) -> list[str]:
@@ -122,6 +122,7 @@ def _print_summary(attempt: Attempt, stack: Stack) -> list[str]:
     changes.show_new(environment, whole, verbose=attempt.verbose)
     if any(history.before for history in after.values()):
         report.line("\nback   ./inv rollback")
-    report.warnings(trial.once_for_each_task(still_true(attempt.notes)))
+    forget_calls_for_deploy()
+    report.warnings(unprinted.take())
     report.warnings(application_warnings.warnings(environment, whole, stack.app.name))
     return releases.running(after)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from rabbitry import report, terminal_text
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
+from rabbitry.events import unprinted
 from rabbitry.hosts import releases
 from rabbitry.hosts.attempt import KILLED
 from rabbitry.hosts.releases import new_run, targets
@@ -59,7 +60,7 @@ def rollback(
     report.line(
         f"\n`up` keeps this release until the source changes; {again} deploys the current source again."
     )
-    report.warnings(staying)
+    report.warnings([*unprinted.take(), *staying])
     programs.print_pages(pages)
     if progress.faults:
         raise StackError.of(progress.faults, KILLED)

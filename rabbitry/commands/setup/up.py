@@ -25,7 +25,6 @@ from rabbitry.events import Event, unprinted
 from rabbitry.hosts import releases, unchanged
 from rabbitry.hosts.attempt import Attempt
 from rabbitry.hosts.way_back import WayBack
-from rabbitry.messages import trial
 from rabbitry.projects import default_logins as logins_setting
 from rabbitry.projects import membership, shared_servers
 from rabbitry.report import Progress
@@ -160,7 +159,7 @@ def _set_up_stack(
         else:
             run = _change_hosts(attempt, extra, progress, record_start)
         stack = membership.own_part(environment)
-        attempt.notes = [*run.notes, *_find_application_warnings(environment, stack)] if run else []
+        unprinted.add(application_warnings.warnings(environment, stack) if run else [])
         attempt.send_test_tasks(stack, progress)
     # The hosts are as declared now, and `status` reports a program by itself: so no failed `up` is recorded.
     with report.progress(verbose) as progress:
@@ -169,7 +168,7 @@ def _set_up_stack(
     addresses.show(environment, stack, run.log if run else None, verbose=verbose)
     if run and extra.get("rabbitry_upgrade"):
         addresses.show_package_moves(run.answers)
-    report.warnings(trial.once_for_each_task(attempt.notes))
+    report.warnings(unprinted.take())
     return pages
 
 
@@ -325,13 +324,6 @@ def _play(environment: Environment, extra: Variables, listen: Callable[[Event], 
 def _uses_tls(environment: Environment) -> bool:
     """Whether the services use TLS since the last run that ended."""
     return "stack_tls" in files.json_or_empty(environment.in_use)
-
-
-def _find_application_warnings(environment: Environment, stack: Stack) -> list[Fault]:
-    """The warnings about the applications, which a command that fails prints with those of its runs."""
-    found = application_warnings.warnings(environment, stack)
-    unprinted.add(found)
-    return found
 
 
 def _choose_addresses(environment: Environment, stack: Stack, *, asks: bool) -> str:

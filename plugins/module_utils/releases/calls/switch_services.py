@@ -55,8 +55,7 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
         changed = rollout.predict(release, params["part"]) if check else rollout.put(release, params["part"])
     except DeploymentError as error:
         remote.end()
-        faults = [fault.as_dict() for fault in _faults_of(error, by)]
-        faults += [worker.fault() for worker in handover.killed]
+        faults = [_fault_of(error, by).as_dict(), *(worker.fault() for worker in handover.killed)]
         faults += [] if isinstance(error, TakenBack) else _not_restarted(params["later"])
         raise HintedError(
             str(error), faults=faults, notes=rolling.notes, switched=rollout.switched
@@ -79,15 +78,11 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
     }
 
 
-def _faults_of(error: DeploymentError, by: str) -> list[Fault]:
-    """The error as faults for the command `by`. A deployment says what runs once all hosts are back."""
-    if isinstance(error, TakenBack) and by != "rollback":
-        return [
-            Fault(error.fault.message, error.hint, tuple(error.log)),
-            *([error.harm] if error.harm else []),
-        ]
+def _fault_of(error: DeploymentError, by: str) -> Fault:
+    """The error as a fault for the command `by`. A deployment says what runs once all hosts are back."""
+    message = error.fault.message if isinstance(error, TakenBack) and by != "rollback" else error.message
     kind: Kind = "no_way_back" if isinstance(error, NoWayBack) else ""
-    return [Fault(error.message, error.hint, tuple(error.log), kind=kind)]
+    return Fault(message, error.hint, tuple(error.log), kind=kind)
 
 
 def _not_restarted(later: list[str]) -> list[dict[str, str]]:

@@ -22,6 +22,7 @@ from rabbitry import report
 from rabbitry.ansible import host_lock
 from rabbitry.connections.connection import Connection
 from rabbitry.errors import Crash, Fault, StackError, not_reached
+from rabbitry.events import unprinted
 from rabbitry.hosts import code_deploy, unchanged
 from rabbitry.hosts.attempt import Attempt
 from rabbitry.stack.environment import Environment
@@ -86,6 +87,7 @@ class Site:
 
     def deploy(self, **options: bool) -> bool:
         stack, self.attempt = Stack.load(self.environment.stack), Attempt(self.environment, "run-1")
+        unprinted.take()
         return code_deploy.deploy(self.attempt, stack, report.Progress(), **options)
 
     def given(self, function: str) -> list[tuple[str, dict]]:
@@ -115,7 +117,7 @@ def make(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
 
 def test_workers_come_host_by_host_then_beat_and_the_last_has_the_smoke_tasks(make) -> None:
     site = make()
-    assert site.deploy() and site.attempt.notes == [NOTE]
+    assert site.deploy() and unprinted.take() == [NOTE]
     assert [one.host for one in site.attempt.switches if one.judged][:2] == ["web1", "web2"]
     assert site.steps() == ["lock", "build", "switch", "finish"]
     assert {host for host, _ in site.given("lock")} == {*GROUPS}
@@ -172,7 +174,7 @@ def test_more_than_code_is_left_to_the_playbook_before_a_host_is_locked(make, ch
 def test_the_source_is_checked_as_by_preflight(make, monkeypatch) -> None:
     site = make()
     (site.source / ".env").write_text("DATABASE_URL=postgres://localhost/shop")
-    assert site.deploy() and "names a database in DATABASE_URL" in site.attempt.notes[-1].message
+    assert site.deploy() and "names a database in DATABASE_URL" in unprinted.take()[-1].message
     assert "hunter2" not in (site.environment.state / run_record.NAME).read_text()
     site.calls.clear()
     unchanged.remember(site.environment, time.time() + 10, unchanged.ALL_BUT_SOURCES)
@@ -189,7 +191,7 @@ def test_a_busy_host_is_left_to_the_playbook_before_any_build(make) -> None:
 def test_a_new_task_is_left_to_the_playbook_before_the_commands_and_keeps_its_warnings(make) -> None:
     site = make(commands=("migrate",))
     site.answers["build", "web2"] = {"changed": True, "report": {"tasks": {}}, "notes": ["no worker has it"]}
-    assert not site.deploy() and site.attempt.notes == [Fault("no worker has it")]
+    assert not site.deploy() and unprinted.take() == [Fault("no worker has it")]
     assert site.steps() == ["lock", "build", "free"] and len(site.given("build")) == 2
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import time
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
@@ -24,7 +25,6 @@ WHY = (
     "with KeyError: 'gross', at shop.py:25 in order"
 )
 CAUSE = Fault(WHY, "./inv deploy --despite-failures", ("Traceback", "KeyError: 'gross'"))
-COUNT = Fault("3 of 9 tasks failed in all", "./inv tasks --failed", subject="3", kind="failed_runs")
 
 
 def at(commit, entry):
@@ -54,6 +54,8 @@ def screen(environment, site, monkeypatch, capsys):
                     "{}",
                     "1",
                 )
+            counter = f"shop.order\t{new['release']}\t{new['venv']}\tfailed:KeyError"
+            site.redis.hset(f"rabbitry:outcomes:60:{int(time.time()) // 60 * 60}", counter, 3)
             raise StackError.of(faults)
 
         monkeypatch.setattr(playbooks, "run", run)
@@ -67,7 +69,7 @@ def screen(environment, site, monkeypatch, capsys):
 
 
 def test_one_error_has_the_cause_the_commit_and_the_command_for_the_failed_tasks(screen):
-    assert screen(CAUSE, COUNT).splitlines() == [
+    assert screen(CAUSE).splitlines() == [
         f"error: {WHY}",
         "",
         "    Traceback",
@@ -99,20 +101,20 @@ def test_on_a_terminal_no_line_is_wider_than_it(screen, monkeypatch):
     monkeypatch.setattr(type(sys.stderr), "isatty", lambda _: True, raising=False)
     monkeypatch.setenv("NO_COLOR", "1")
     monkeypatch.setenv("COLUMNS", "80")
-    assert max(map(len, screen(CAUSE, COUNT).splitlines())) <= 80
+    assert max(map(len, screen(CAUSE).splitlines())) <= 80
 
 
-def test_verbose_has_the_other_hints_and_the_hosts_count(screen):
-    said = screen(CAUSE, COUNT, verbose=True)
-    assert CAUSE.hint in said and COUNT.message in said and said.count("error:") == 1
+def test_verbose_has_the_other_hints(screen):
+    said = screen(CAUSE, verbose=True)
+    assert CAUSE.hint in said and said.count("error:") == 1
 
 
 def test_without_kept_tasks_the_hint_is_that_of_the_cause(screen):
-    assert screen(CAUSE, COUNT, kept_tasks=0).endswith(f"{COUNT.message}\n\nhint: {CAUSE.hint}")
+    assert screen(CAUSE, kept_tasks=0).endswith(f"3 runs had an error\n\nhint: {CAUSE.hint}")
 
 
 def test_failed_tasks_that_were_not_kept_are_counted(screen):
-    assert "3 runs had an error; their tasks are saved, except for 2" in screen(CAUSE, COUNT, kept_tasks=1)
+    assert "3 runs had an error; their tasks are saved, except for 2" in screen(CAUSE, kept_tasks=1)
 
 
 def test_no_warning_asks_for_the_deployment_that_has_just_failed(screen):

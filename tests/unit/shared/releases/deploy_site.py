@@ -14,7 +14,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kep
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily import deploy, rollback
 from rabbitry.errors import Fault, StackError, not_reached
-from rabbitry.events import Result
+from rabbitry.events import Result, unprinted
 from rabbitry.hosts import attempt, releases, way_back
 from rabbitry.hosts.releases import ReleaseHistory
 from rabbitry.messages import trial
@@ -74,7 +74,19 @@ class Site:
         for host in self.told:
             seen = {"judged": self.judged.get(host, {}), "failed_before": self.failed_before.get(host, [])}
             options["listen"](
-                Result(host, "Restart", "changed", 0, "", "", (), (), switched=self.home, **seen)
+                Result(
+                    host,
+                    "Restart",
+                    "changed",
+                    0,
+                    "",
+                    "",
+                    (),
+                    (),
+                    (*notes, *self.notes),
+                    switched=self.home,
+                    **seen,
+                )
             )
         return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes))
 
@@ -103,6 +115,7 @@ class Site:
 @pytest.fixture
 def site(monkeypatch: pytest.MonkeyPatch) -> Site:
     made = Site()
+    unprinted.take()
     monkeypatch.setattr(playbooks, "run", made.run)
     monkeypatch.setattr(rollback, "new_run", lambda: "run-1")
     monkeypatch.setattr(deploy, "new_run", lambda: "run-1")

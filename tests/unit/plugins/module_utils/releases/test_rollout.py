@@ -302,5 +302,5 @@ def test_deploy_gets_the_cause_alone_and_learns_if_nothing_works(
     machine: Machine, ill, by, begins, kind
 ) -> None:
     machine.lacks = lambda service, release: Lack("is ill") if release in ill else None
-    (fault,) = switch_services._faults_of(refused(machine.rollout(), B), by)
+    fault = switch_services._fault_of(refused(machine.rollout(), B), by)
     assert fault.message.startswith(begins) and fault.kind == kind

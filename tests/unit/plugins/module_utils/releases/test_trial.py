@@ -120,7 +120,7 @@ def test_a_release_whose_tasks_fail_is_taken_back_after_the_first_worker(stream)
     assert str(error) == (
         "release b was rolled back and release a runs again: `shop.work` failed in 12 of 12 runs in `one`"
         f" on {socket.gethostname()} (before: 20 of 1,000) with NameError: name 'x' is not defined, at "
-        "shop.py:7 in work; in all, 12 of the new release's 12 runs had an error"
+        "shop.py:7 in work"
     )
     assert error.log == ["Traceback", "NameError"] and "--despite-failures" in error.hint
     assert stream.machine.starts() == ["one", "one"]
@@ -230,7 +230,7 @@ def test_a_worker_that_discards_the_waiting_tasks_at_once_is_seen(stream, worker
     assert f"failed in 20 of 20 runs in `{worker}`" in str(stream.refusal())
 
 
-@pytest.mark.parametrize(("fate", "kinds"), [("succeeded", []), ("failed", [trial.IN_DOUBT])])
+@pytest.mark.parametrize(("fate", "kinds"), [("succeeded", []), ("failed", ["in_doubt"])])
 def test_the_late_runs_of_a_temporary_worker_count(stream, fate, kinds):
     def check(service, release):
         if service == "one":

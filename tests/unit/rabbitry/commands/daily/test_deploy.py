@@ -11,11 +11,11 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kept
 
 from rabbitry.ansible import playbooks
+from rabbitry.cli.command import warnings_before_failure
 from rabbitry.commands.daily import deploy, rollback
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Result
 from rabbitry.hosts.releases import ReleaseHistory, targets
-from rabbitry.messages import trial
 from rabbitry.stack.environment import Environment
 from tests.unit.shared.releases.deploy_site import NEW, OLD, Site, site, told, use
 from tests.unit.shared.stack.local_environment import environment
@@ -214,7 +214,10 @@ def test_a_rollback_prints_the_warnings_of_its_hosts(environment, site, monkeypa
 
     deploy.deploy(environment)
     monkeypatch.setattr(playbooks, "run", warning)
-    with pytest.raises(StackError, match="no worker") if status == "failed" else nullcontext():
+    with (
+        pytest.raises(StackError, match="no worker") if status == "failed" else nullcontext(),
+        warnings_before_failure(),
+    ):
         rollback.rollback(environment)
     assert capsys.readouterr().err.count("warning: undid a.py") == 1
 
@@ -317,13 +320,10 @@ def test_a_host_that_dies_is_one_error_and_the_others_go_back(environment, site,
     assert error.ending == ["release aaaaaaaa runs on web1"]
 
 
-def test_a_slower_task_is_one_warning_for_all_hosts():
-    notes = [
-        Fault(f"`{task}` is slower in `main` on web{host}: …", subject=task)
-        for task in "ab"
-        for host in range(30)
-    ]
-    assert trial.once_for_each_task([*notes, Fault("other")]) == [notes[0], notes[30], Fault("other")]
+def test_a_slower_task_is_one_warning_for_all_hosts(environment, site, capsys):
+    site.notes = [Fault(f"`{task}` is slower by {n} s", subject=task) for task in "ab" for n in range(30)]
+    deploy.deploy(environment)
+    assert capsys.readouterr().err.count("is slower") == 2
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,6 @@ from contextlib import nullcontext
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import IN_DOUBT, SMOKE_WAITS
 
 from rabbitry.commands.daily import deploy
 from rabbitry.errors import Fault, StackError
@@ -30,7 +29,7 @@ def test_the_last_line_and_the_json_say_whether_a_release_is_proven(environment,
 
 @pytest.mark.parametrize("has_succeeded", [True, None, False])
 def test_a_smoke_task_may_wait_only_if_another_task_has_succeeded(environment, site, has_succeeded):
-    site.result, site.notes = proof.Result([], has_succeeded), [Fault("it waits", kind=SMOKE_WAITS)]
+    site.result, site.notes = proof.Result([], has_succeeded), [Fault("it waits", kind="smoke_task_waits")]
     with (
         pytest.raises(StackError, match="no task has succeeded")
         if has_succeeded is False
@@ -49,7 +48,7 @@ def test_a_release_that_stays_without_any_success_ends_with_4(environment, site,
 
 
 def test_a_task_in_doubt_leaves_a_release_unproven_though_another_has_succeeded(environment, site, capsys):
-    site.result, site.notes = proof.Result([], True), [Fault("4 of 4 failed", kind=IN_DOUBT)]
+    site.result, site.notes = proof.Result([], True), [Fault("4 of 4 failed", kind="in_doubt")]
     deploy.deploy(environment)
     assert capsys.readouterr().out.splitlines()[-1].startswith("not proven: a task looks worse")
 
