@@ -52,7 +52,7 @@ class Look:
     def new(self) -> dict[str, Runs]:
         return together([self.own, *self.peers])
 
-    def old_since(self, earlier: Look, tasks: Sequence[str], only: Container[str] | None = None) -> Share:
+    def old_since(self, earlier: Look, tasks: Sequence[str], only: Container[object] | None = None) -> Share:
         """The share of failures and retries among the runs of `tasks` that old workers have ended since the
         poll `earlier`. With `only`, other exceptions do not count.
         """

@@ -177,12 +177,9 @@ class History:
         successful = [deployment for deployment in self.uses[last_success:] if not deployment.failed]
         if successful and successful[-1].pair != successful[0].pair:
             refused |= {deployment.pair: following for deployment, following in pairwise(successful)}
-        ups = {use.run for use in self.uses if use.by == "up" and use.run}
-        return {
-            pair: use
-            for pair, use in refused.items()
-            if pair != successful[-1].pair and use.by != "up" and use.run not in ups
-        }
+        ups = [use for use in self.uses if use.by == "up" and use.failed != ELSEWHERE]
+        ups += [use for use in self.uses if use.run and any(use.run == up.run for up in ups)]
+        return {pair: use for pair, use in refused.items() if pair != successful[-1].pair and use not in ups}
 
     def begin(self, pair: Release, by: str, run: str = "") -> None:
         """Record that a release with its environment (`pair`) is in use from now on, unless it is already.
@@ -380,26 +377,6 @@ def surplus(home: Path, keep: int) -> list[str]:
 def _kept(home: Path, keep: int) -> list[Release]:
     history = History(home)
     return [*history.used(keep), Release.linked(home), *([history.before] if history.before else [])]
-
-
-def rollback_notices(entries: Iterable[Entry]) -> list[str]:
-    """One sentence for each application on this host whose last deployment was rolled back."""
-    sentences = []
-    for path in (Path(str(entry["name"])) for entry in entries if entry["kind"] == KIND):
-        history = History(path.parent)
-        if not (refused := list(history.refused.items())) or history.current is None:
-            continue
-        # The source still has the release that failed last, or that the first rollback came from.
-        last = history.uses[-1]
-        pair, deployment = (last.pair, last) if last.failed else refused[0]
-        when = time.strftime("%Y-%m-%d %H:%M", time.localtime(deployment.since))
-        reason = "did not work" if deployment.failed not in ("", ELSEWHERE) else "was rolled back"
-        where = f"{path.parent} on {socket.gethostname()}"
-        sentences.append(
-            f"{where} stays at release {history.current.release[:SHORT]} until the source changes, "
-            f"since {pair.release[:SHORT]} {reason} on {when}"
-        )
-    return sentences
 
 
 def _read(path: Path) -> list[Deployment]:

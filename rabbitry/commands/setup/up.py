@@ -23,7 +23,7 @@ from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
 from rabbitry.hosts import releases, unchanged
-from rabbitry.hosts.attempt import Attempt
+from rabbitry.hosts.attempt import Attempt, forget_calls_for_deploy
 from rabbitry.hosts.way_back import WayBack
 from rabbitry.projects import default_logins as logins_setting
 from rabbitry.projects import membership, shared_servers
@@ -192,6 +192,7 @@ def _go_back(attempt: Attempt, extra: Variables, error: StackError) -> StackErro
                     _change_hosts(attempt, {**extra, **KEEPS_RELEASES}, progress, record_start)
             except StackError as later:
                 return StackError.of([*error.faults, *later.faults], later.exit_code, error.ending)
+    forget_calls_for_deploy()
     return error
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import socket
+import time
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -16,6 +18,8 @@ from ...redis import persistence
 from ...redis.client import Refused
 from ...redis.settings import Server
 from ...releases import history
+from ...releases.history import ELSEWHERE, KIND, History
+from ...releases.origin import SHORT
 from ...services import resting
 from ...services.control import SupervisorError
 from ...services.supervisor import states
@@ -94,7 +98,7 @@ def verify(
         "run": current_run.last(root) or None,
         "suspicions": suspicions,
         "by_hand": root_daemons.daemons(entries),
-        "standing": history.rollback_notices(entries),
+        "standing": rollback_notices(entries),
         "in_use": history.releases_in_use(entries),
         "additions": added,
         "undeclared": undeclared,
@@ -178,3 +182,23 @@ def settings_drift(pairs: Sequence[tuple[str, Entry]], password: str) -> tuple[l
         if why:
             differences.append({"owner": owner, "kind": "settings", "name": entry["name"], "why": why})
     return differences, added
+
+
+def rollback_notices(entries: Iterable[Entry]) -> list[str]:
+    """One sentence for each application on this host whose last deployment was rolled back."""
+    sentences = []
+    for path in (Path(str(entry["name"])) for entry in entries if entry["kind"] == KIND):
+        past = History(path.parent)
+        if not (refused := list(past.refused.items())) or past.current is None:
+            continue
+        # The source still has the release that failed last, or that the first rollback came from.
+        last = past.uses[-1]
+        pair, deployment = (last.pair, last) if (last.pair, last) in refused else refused[0]
+        when = time.strftime("%Y-%m-%d %H:%M", time.localtime(deployment.since))
+        reason = "did not work" if deployment.failed not in ("", ELSEWHERE) else "was rolled back"
+        where = f"{path.parent} on {socket.gethostname()}"
+        sentences.append(
+            f"{where} stays at release {past.current.release[:SHORT]} until the source changes, "
+            f"since {pair.release[:SHORT]} {reason} on {when}"
+        )
+    return sentences

@@ -6,6 +6,7 @@ import json
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.verify import rollback_notices
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import history
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, prune
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
@@ -72,12 +73,12 @@ def test_what_was_taken_back_stays_away_until_something_new_stays(
 def test_what_stays_away_is_said_in_one_sentence(home: Home) -> None:
     entry = [{"kind": history.KIND, "name": str(home.path / "history.json")}]
     home.told("A", "B")
-    assert history.rollback_notices(entry) == []
+    assert rollback_notices(entry) == []
     home.told("<A")
-    (said,) = history.rollback_notices(entry)
+    (said,) = rollback_notices(entry)
     assert "stays at release A until the source changes, since B was rolled back on 2" in said
     home.told("!C")
-    (said,) = history.rollback_notices(entry)
+    (said,) = rollback_notices(entry)
     assert "since C did not work on 2" in said
 
 
