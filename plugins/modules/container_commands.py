@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: container_commands
 short_description: Run the release commands of applications once in each new image
-version_added: "0.2.0"
 author: The Rabbitry contributors
 description:
   - Runs the release commands of an application, such as migrations, in a temporary container of its new

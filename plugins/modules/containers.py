@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: containers
 short_description: Start, stop or remove the containers of a stack with docker compose
-version_added: "0.2.0"
 author: The Rabbitry contributors
 description:
   - Creates, replaces and starts the containers that differ from the compose file, builds an application's

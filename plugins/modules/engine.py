@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: engine
 short_description: Read the versions of Docker and compose, and the ports that containers publish
-version_added: "0.2.0"
 author: The Rabbitry contributors
 description:
   - Never fails. The version of a program that is missing or does not answer is empty.

@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: ownership
 short_description: Restore the owners and modes of all files in the ledgers of a host
-version_added: "0.2.0"
 author: The Rabbitry contributors
 description:
   - Corrects the owners and modes that a service started as root, or a C(chmod) by hand, has changed. It needs

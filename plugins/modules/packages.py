@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: packages
 short_description: Install packages and record everything that their installation created
-version_added: "0.1.0"
 author: The Rabbitry contributors
 description:
   - Installs the missing packages in one transaction, without recommended packages and without asking.

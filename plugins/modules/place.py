@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: place
 short_description: Create accounts, directories, files and links on a host in one call
-version_added: "0.1.0"
 author: The Rabbitry contributors
 description:
   - Creates, corrects and removes what the options list, in the order in which they are described here.

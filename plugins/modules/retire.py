@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: retire
 short_description: Remove everything that Rabbitry has installed on a host
-version_added: "0.1.0"
 author: The Rabbitry contributors
 description:
   - Undoes the changes that the modules of this collection have recorded in the host's ledgers.

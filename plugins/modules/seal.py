@@ -7,7 +7,6 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: seal
 short_description: Record on a host that a run has begun or completed there
-version_added: "0.1.0"
 author: The Rabbitry contributors
 description:
   - A host gets a seal when a run of all roles has completed there. The seal is a file with the digest of the

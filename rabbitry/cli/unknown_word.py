@@ -43,8 +43,7 @@ def error(word: str, commands: Iterable[str], behind: str = "") -> StackError:
 
 def _hint(command: str, options: str = "") -> str:
     """The line that runs a command, or that prints its help if it may stop services or delete something."""
-    is_harmless = declared(command).changes not in ("services", "brokers")
-    return f"./inv {command}{options}" if is_harmless else f"./inv help {command}"
+    return f"./inv help {command}" if declared(command).may_stop_or_delete else f"./inv {command}{options}"
 
 
 def _services() -> Iterable[str]:

@@ -9,6 +9,7 @@ from contextlib import contextmanager
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import without_remarks
 
+from rabbitry.cli.nearest_option import DELETING
 from rabbitry.cli.words import as_invoke_reads
 from rabbitry.errors import INTERRUPTED, NoStack, StackError, UnknownEnvironment, listed
 from rabbitry.installation import ROOT, link_around, project_around
@@ -23,7 +24,8 @@ def explained(command: Invocation) -> Iterator[None]:
     try:
         yield
     except UnknownEnvironment as error:
-        if not error.meant:
+        deletes = command.has(option.replace("-", "_") for option in DELETING)
+        if not error.meant or deletes or command.traits.may_stop_or_delete:
             raise
         raise StackError(error.message, _repeated(command, error.meant)) from error
     except NoStack as error:

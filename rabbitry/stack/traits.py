@@ -43,6 +43,11 @@ class Traits(NamedTuple):
     first: str = ""
     """A function of its module that runs before an environment is chosen, and ends the command with True."""
 
+    @property
+    def may_stop_or_delete(self) -> bool:
+        """Whether it may stop services or delete something, so that no guess may suggest it."""
+        return self.changes in ("services", "brokers")
+
 
 # By the commands' names, for a name that comes as data: from a command line, a hint or the roster.
 DECLARED: dict[str, Traits] = {}

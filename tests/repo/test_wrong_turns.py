@@ -119,8 +119,8 @@ def test_the_hints_lead_on(home: Home, folder: str, typed: str, hints: list[str]
 
 
 def test_a_repeated_command_asks_again_and_only_environments_are_known(home: Home) -> None:
-    said = home.run("infra", "rabbitry destroy --yes --env prdo")
-    assert "hint: rabbitry destroy --env prod\n" in said and "`rabbitry`" not in said
+    said = home.run("infra", "rabbitry up --yes --env prdo")
+    assert "hint: rabbitry up --env prod\n" in said and "`rabbitry`" not in said
 
 
 def test_each_page_that_a_written_file_names_is_printed_by_its_command(home: Home) -> None:

@@ -10,10 +10,11 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.slips import is_slip
 
 from rabbitry import tasks
-from rabbitry.cli import reading, unknown_word
+from rabbitry.cli import reading, unknown_word, wrong_turns
 from rabbitry.cli.command import CommandLine, Commands
 from rabbitry.cli.nearest_option import corrected
-from rabbitry.errors import StackError
+from rabbitry.errors import StackError, UnknownEnvironment
+from rabbitry.stack.traits import Invocation, declared
 from tests.support.repository import text
 
 COMMANDS = Commands.from_module(tasks)
@@ -54,6 +55,18 @@ def refusal(*words: str) -> StackError | None:
 def test_a_word_gets_a_harmless_hint(typed: str, said: str, hint: str) -> None:
     error = refusal(*typed.split())
     assert said in error.message and error.hint == hint
+
+
+@pytest.mark.parametrize(("name", "hint"), [("destroy", "status"), ("tasks", "status"), ("logs", "logs")])
+def test_only_a_harmless_command_is_repeated_for_a_guessed_environment(name: str, hint: str) -> None:
+    unknown = UnknownEnvironment("no environment `prod2`", "./inv status --env prod")
+    unknown.meant, options = "prod", {"empty": "mail"} if name == "tasks" else {}
+    with (
+        pytest.raises(StackError) as refused,
+        wrong_turns.explained(Invocation(name, declared(name), options)),
+    ):
+        raise unknown
+    assert refused.value.hint == f"./inv {hint} --env prod"
 
 
 def test_a_search_without_a_hit_says_so(monkeypatch) -> None:
