@@ -129,6 +129,11 @@ options:
     type: list
     elements: raw
     default: []
+  allow_development:
+    description: The settings with which the import may load a value for development; C(*) stands for all.
+    type: list
+    elements: str
+    default: ["*"]
   collectstatic:
     description: Whether C(collectstatic) runs after them, for a Django project with a STATIC_ROOT.
     type: bool

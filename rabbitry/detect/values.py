@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping, Set
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application import development
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import (
     may_be_secret,
     without_logins,
@@ -157,7 +158,7 @@ def _live(variable: Variable, witnesses: Witnesses, address: Template | None) ->
     if address or stack_values.SECRET.fullmatch(name) or variable.setting == "SECRET_KEY":
         return Entry(name, variable.stating(address or stack_values.secret_key(witnesses.django)))
     if DEBUG.fullmatch(name):
-        is_on = variable.is_required or not {unasked.lower(), had.lower()}.isdisjoint(development_values.ON)
+        is_on = variable.is_required or not {unasked.lower(), had.lower()}.isdisjoint(development.ON)
         off = {"True": "False", "False": "False", "true": "false", "false": "false"}.get(unasked or had, "0")
         return Entry(name, variable.stating(off)) if is_on else None
     if deployed and name not in witnesses.own and _holds_on_hosts(name, deployed, witnesses):
@@ -181,7 +182,7 @@ def _holds_on_hosts(name: str, deployed: Stated, witnesses: Witnesses) -> bool:
         or (PATH.match(text) and not (text[0] == "/" and "URL" in name))
     )
     return not (
-        is_place or witnesses.names_container(name, text) or development_values.is_for_development(name, text)
+        is_place or witnesses.names_container(name, text) or development.is_for_development(name, text)
     )
 
 
@@ -197,7 +198,7 @@ def _question(variable: Variable, witnesses: Witnesses, scheme: str) -> Kind | N
         return Kind.OPEN
     if name in witnesses.own and (not had or had.text == sent):
         return None
-    if any(development_values.is_for_development(name, text) for text in (default, had.text if had else "")):
+    if any(development.is_for_development(name, text) for text in (default, had.text if had else "")):
         return Kind.DEVELOPMENT
     if variable.is_required and not had and str(variable.file) in witnesses.imported:
         return Kind.PERHAPS

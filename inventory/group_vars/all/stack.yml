@@ -199,6 +199,9 @@ stack_app_user_groups: []
 stack_app_directories: []
 # Folders inside the project that the application writes to. `up` finds some by itself. They outlive releases: `[upload]`.
 stack_app_writable: []
+# Values for development that a server may have, by the name of their setting, variable or program. A server refuses debugging, a
+# web server for development, and a secret from a tracked file.
+stack_app_allow_development: []
 # Files and folders of a release that other accounts, such as a web server's, can read. Django's STATIC_ROOT is readable anyway.
 # Examples: `[public]`, or `[.]` for all.
 stack_app_public: []

@@ -30,6 +30,7 @@ ARGUMENTS: Spec = {
     'writable': {'type': 'list', 'elements': 'str', 'default': []},
     'public': {'type': 'list', 'elements': 'str', 'default': []},
     'build_commands': {'type': 'list', 'elements': 'raw', 'default': []},
+    'allow_development': {'type': 'list', 'elements': 'str', 'default': ['*']},
     'collectstatic': {'type': 'bool', 'default': True},
     'packages': {'type': 'dict', 'default': {}},
     'commands': {'type': 'list', 'elements': 'raw', 'default': []},
@@ -68,6 +69,7 @@ class ReleaseArguments(TypedDict):
     writable: list[str]
     public: list[str]
     build_commands: list[Any]
+    allow_development: list[str]
     collectstatic: bool
     packages: dict[str, object]
     commands: list[Any]

@@ -17,7 +17,8 @@ from pathlib import Path
 from typing import Any
 
 from .address_trial import own_brokers
-from .addresses import DATABASE
+from .addresses import DATABASE, setting_tables
+from .development import loaded_values
 from .fact_types import Project
 from .late_handlers import imported_app
 from .old_broker import left_behind
@@ -26,6 +27,7 @@ from .settings import ignored_settings, old_settings
 from .stack_servers import ServerWatch
 from .startup import refused_settings
 from .task_writes import written_folders
+from .variables import OPENED
 from .writes import watch_writes, writes
 
 # A beat will run the application.
@@ -69,6 +71,7 @@ def main(module: str, *words: str) -> None:
         result = {
             "tasks": sorted(name for name in app.tasks if not name.startswith("celery.")),
             "ignored": ignored_settings(app),
+            "development": loaded_values(setting_tables(app), [*OPENED], module),
             "databases": database_files(app),
             "report": report,
             "left_behind": left_behind(app),

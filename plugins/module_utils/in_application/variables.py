@@ -14,11 +14,13 @@ from typing import Any
 OF_PROCESS = re.compile(r"(LD_LIBRARY_)?PATH|PYTHON\w+|LANG|PWD")
 # {variable: its value before the import, and the file that has changed it last}
 CHANGED: dict[str, tuple[str, str]] = {}
+# The files other than modules that the import has opened.
+OPENED: list[str] = []
 
 
 def watch_variables() -> None:
     """From now on, record who changes one of the present variables."""
-    given, opened, here = dict(os.environ), list[str](), f"{Path.cwd()}/"
+    given, opened, here = dict(os.environ), OPENED, f"{Path.cwd()}/"
 
     def hook(event: str, arguments: tuple[Any, ...]) -> None:
         if event == "open" and not isinstance(arguments[0], int):

@@ -16,6 +16,7 @@ from typing import Any
 
 from ..host import programs
 from ..in_application import trial
+from ..in_application.development import DevelopmentValue
 from ..in_application.fact_types import TriedAddress
 from ..messages.masking import masked
 from ..packing import pack
@@ -52,6 +53,8 @@ class Imported:
     writes: Writes = field(default_factory=Writes)
     addresses: list[TriedAddress] = field(default_factory=list)
     seconds: float = 0
+    development: list[DevelopmentValue] = field(default_factory=list)
+    """The values for development that it has loaded."""
 
     @property
     def queues(self) -> dict[str, dict[str, Any]]:
@@ -135,7 +138,14 @@ def read_result(
         fault = left_behind_fault(module, report["project"].get("old_broker", ""), count)
         notes.append({"message": fault.message, "hint": fault.hint})
     return Imported(
-        tasks, notes, databases, report, writes, answer.get("addresses", []), answer.get("seconds", 0)
+        tasks,
+        notes,
+        databases,
+        report,
+        writes,
+        answer.get("addresses", []),
+        answer.get("seconds", 0),
+        answer.get("development", []),
     )
 
 

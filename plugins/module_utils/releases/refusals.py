@@ -1,4 +1,4 @@
-"""The errors for an imported application that cannot work: by its settings, or by its addresses."""
+"""The errors for an imported application that must not run: by its settings, addresses or secrets."""
 
 from __future__ import annotations
 
@@ -7,12 +7,16 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from ..in_application.development import DevelopmentValue
 from ..in_application.fact_types import RefusedSetting, TriedAddress
 from ..messages.errors import Fault
 from ..messages.phrases import counted
 from .error import DeploymentError
 from .failure import Failure, diagnose
+from .origin import Origin
 
+# In place of the names of allowed values for development, on the developer's own machine.
+ALL = "*"
 NO_TLS = "delete `{name}` from the application's settings; `stack_tls` gives the stack TLS"
 HINTS = {
     "beat_scheduler": "correct `stack_app_scheduler` if it is set, else `{name}` in the application's source",
@@ -45,6 +49,36 @@ def refuse_addresses(module: str, addresses: Sequence[TriedAddress]) -> None:
     host = socket.gethostname()
     if faults := [address_fault(module, address, host) for address in addresses if address["is_fatal"]]:
         raise _error(faults, Failure())
+
+
+def refuse_development(
+    module: str, loaded: Sequence[DevelopmentValue], allowed: Sequence[str], origin: Origin
+) -> None:
+    """Raise a DeploymentError that names each `loaded` value for development that is not `allowed`.
+
+    A secret counts if it stands in a file that the source's `origin` shares: code that git does not
+    ignore, or another file of the commit.
+    """
+    found, names = [], []
+    for value in (one for one in loaded if one["name"] not in allowed and ALL not in allowed):
+        shared = [
+            file
+            for file in value["files"]
+            if file not in origin["ignored"]
+            and (file.endswith(".py") or (origin["commit"] and file not in origin["uncommitted"]))
+        ]
+        if value["mode"] or shared:
+            what = f"is {value['mode']}" if value["mode"] else f"is a secret that stands in `{shared[0]}`"
+            found.append(f"`{value['name']}` {what}")
+            names.append(value["name"])
+    if found:
+        cause = f"values for development on host {socket.gethostname()}: {', '.join(found)}"
+        line = f"stack_app_allow_development: [{', '.join([*allowed, *names])}]"
+        hint = (
+            "let the code read each from a variable, and give that the server's value in "
+            f"`stack_app_environment`; or keep them: `{line}`"
+        )
+        raise DeploymentError(f"`{module}` has loaded {cause}", hint).because(cause, ())
 
 
 def address_fault(module: str, address: TriedAddress, host: str = "") -> Fault:

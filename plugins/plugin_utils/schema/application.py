@@ -181,6 +181,14 @@ APPLICATION = {
         change="source",
         more="`up` finds some by itself. They outlive releases: `[upload]`.",
     ),
+    "stack_app_allow_development": Setting(
+        "values for development that a server may have, by the name of their setting, variable or program",
+        [],
+        elements=Option("a name from the refusal", example="DEBUG"),
+        scope="app",
+        change="source",
+        more="A server refuses debugging, a web server for development, and a secret from a tracked file.",
+    ),
     "stack_app_public": Setting(
         "files and folders of a release that other accounts, such as a web server's, can read",
         [],

@@ -101,6 +101,7 @@ class AppSettings(AppExtras, total=False):
     user_groups: list[str]
     directories: list[str | Directory]
     writable: list[str]
+    allow_development: list[str]
     public: list[str]
     exclude: list[str]
     needs: list[Need]
@@ -213,6 +214,7 @@ class StackVariables(TypedDict):
     stack_app_user_groups: list[str] | None
     stack_app_directories: list[str | Directory] | None
     stack_app_writable: list[str] | None
+    stack_app_allow_development: list[str] | None
     stack_app_public: list[str] | None
     stack_app_exclude: list[str] | None
     stack_app_needs: list[Need] | None

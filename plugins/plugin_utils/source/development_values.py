@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from ...module_utils.in_application.development import OF_OTHERS, is_for_development
 from ...module_utils.messages.masking import KEY_WORDS, may_be_secret
 from . import dotenv_databases, git_origin
 
@@ -16,29 +17,11 @@ SECRET = re.compile(
     rf".*(?:{KEY_WORDS})s?(?:_base|_?\d+)?",
     re.I,
 )
-SWITCH = re.compile(r"(?:\w+_)?(?:DEBUG|DEV|DEVELOPMENT|TESTING|ALWAYS_EAGER)(?:_MODE|_ENABLED)?", re.I)
-ON = ("1", "on", "true", "yes")
-# `dev`, `config.DevelopmentConfig`, `local` and `test` mean other things too, unless the name is a mode's.
-FOR_DEVELOPMENT = re.compile(r"(?:\w+[.:])*(?:dev(?:el|elop|elopment)?|debug)_?(?:config|settings)?", re.I)
-MODE = re.compile(
-    r"(?:\w+_)?(?:ENV|ENVIRONMENT|STAGE|MODE|CONF|CONFIG|CONFIGURATION|SETTINGS)(?:_\w+)?", re.I
-)
-LOCAL = re.compile(r"(?:\w+[.:])*(?:local|test|testing)_?(?:config|settings)?", re.I)
-# What configures the container of a server, or a tool, unless the project's Python names it.
-OF_OTHERS = re.compile(r"(?:POSTGRES|PGADMIN|MYSQL|MARIADB|MONGO|MINIO|RABBITMQ|REDIS|FLOWER|NODE|VITE)_")
 
 
 def is_secret_value(name: str, text: str) -> bool:
     """Whether `text` is a secret as the value of the variable `name`."""
     return bool(SECRET.fullmatch(name)) and "$" not in text and may_be_secret(name, text)
-
-
-def is_for_development(name: str, text: str) -> bool:
-    """Whether the value `text` of the variable `name` chooses a mode for development."""
-    if SWITCH.fullmatch(name):
-        return text.lower() in ON
-    is_mode = MODE.fullmatch(name) and (FOR_DEVELOPMENT.fullmatch(text) or LOCAL.fullmatch(text))
-    return bool(is_mode) and not SECRET.fullmatch(name)
 
 
 def of_dotenv(path: Path, values: Mapping[str, str]) -> dict[str, str]:

@@ -36,6 +36,7 @@
       writable: "{{ celery_app_writable }}"
       public: "{{ celery_app_public }}"
       build_commands: "{{ celery_app_build_commands }}"
+      allow_development: "{{ celery_app_allow_development }}"
       collectstatic: "{{ celery_app_collectstatic }}"
       packages: "{{ celery_app_release_arguments.source.packages }}"
       command_seconds: "{{ celery_app_release_seconds }}"

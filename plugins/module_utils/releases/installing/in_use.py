@@ -14,8 +14,8 @@ from .. import repair
 from ..commands import words_of
 from ..error import DeploymentError, ServersNeededError
 from ..import_check import import_check, trial_words
-from ..origin import ANY_COMMIT, SHORT
-from ..refusals import refuse_addresses
+from ..origin import ANY_COMMIT, SHORT, origin_of
+from ..refusals import ALL, refuse_addresses, refuse_development
 from ..side_by_side import VersionedDirectory, target
 
 
@@ -28,6 +28,8 @@ def conditions(params: ReleaseArguments, venv: str) -> list[str]:
         environment_checksum(params["environment_file"]),
     ]
     trial += [] if params["collectstatic"] else ["without collectstatic"]
+    allowed = params["allow_development"]
+    trial += [] if ALL in allowed else [" ".join(["allows for development:", *sorted(allowed)])]
     return trial + (["with beat"] if params["beat"] else [])
 
 
@@ -77,7 +79,9 @@ def try_in_use(
                 params["user"],
                 params["environment_file"],
             )
-            refuse_addresses(params["module"], import_check(params["module"], *place, words).addresses)
+            imported, origin = import_check(params["module"], *place, words), origin_of(params.get("origin"))
+            refuse_development(params["module"], imported.development, params["allow_development"], origin)
+            refuse_addresses(params["module"], imported.addresses)
     except ServersNeededError:
         return {"changed": False, "needs_servers": True}
     except DeploymentError as error:

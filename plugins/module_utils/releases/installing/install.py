@@ -25,7 +25,7 @@ from ..error import ServersNeededError
 from ..import_check import Imported, account, import_check, trial_words, unconsumed_queue_warnings
 from ..manifest import Manifest
 from ..origin import origin_of
-from ..refusals import refuse_addresses
+from ..refusals import refuse_addresses, refuse_development
 from ..shapes import Note
 from ..side_by_side import VersionedDirectory, switch, target
 from . import release_files
@@ -191,7 +191,10 @@ def _import_application(params: ReleaseArguments, release: Path, environment_fil
         return Imported()
     python = environment_of(params) / "bin" / "python"
     words = trial_words(params["pools"], has_beat=params["beat"], is_before_servers=params["before_servers"])
-    return import_check(params["module"], release, python, params["user"], environment_file, words)
+    imported = import_check(params["module"], release, python, params["user"], environment_file, words)
+    origin = origin_of(params.get("origin"))
+    refuse_development(params["module"], imported.development, params["allow_development"], origin)
+    return imported
 
 
 def _place(params: ReleaseArguments, release: Path) -> Place:

@@ -59,7 +59,8 @@ class Host:
             "switch": True, "commands": [], "command_seconds": 30, "again": False, "queues": [], "pools": [],
             "programs": [], "module": "shop", "user": self.user, "existing": "", "data": str(self.data),
             "environment_file": str(self.root / "celery.env"), "archive": str(self.root / "archive"),
-            "digest": checksums.digest(listed), "writable": [], "build_commands": [], "collectstatic": True,
+            "digest": checksums.digest(listed), "writable": [], "build_commands": [],
+            "allow_development": ["*"], "collectstatic": True,
             "public": [], "beat": False, "before_servers": False, "keeps_backend": False,
         }  # fmt: skip
         return (in_use.try_in_use if more.get("kept") else install.converge)(given | more, is_check)

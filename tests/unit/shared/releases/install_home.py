@@ -20,7 +20,7 @@ class Home:
         self.path = root / "home"
         self.root = root
         self.asked: list[tuple[str, str]] = []
-        self.fails = False
+        self.fails, self.development = False, []
         (self.path / "venvs/one/bin").mkdir(parents=True)
         (root / "app").mkdir()
         (root / "app/shop.py").write_text("")
@@ -36,7 +36,7 @@ class Home:
         given |= {"queues": [], "pools": [], "programs": []}
         given |= {"beat": False, "before_servers": False, "keeps_backend": False}
         given |= {"data": "", "writable": [], "build_commands": [], "collectstatic": True}
-        given["public"] = []
+        given |= {"public": [], "allow_development": ["*"]}
         given |= {
             "module": "shop",
             "user": "",
@@ -57,7 +57,7 @@ class Home:
         self.asked.append((str(path), str(python)))
         if self.fails:
             raise DeploymentError("no")
-        return Imported(["shop.sell"])
+        return Imported(["shop.sell"], development=self.development)
 
     def leads(self, link: str) -> str:
         return str((self.path / link).readlink())

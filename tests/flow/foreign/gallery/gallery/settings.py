@@ -1,6 +1,8 @@
 """The site's Redis is its broker and its cache."""
 
-SECRET_KEY = "only for this test"
+import os
+
+SECRET_KEY = os.environ.get("SECRET_KEY", "only for this test")
 ALLOWED_HOSTS = ["localhost"]
 ROOT_URLCONF = "gallery.urls"
 TIME_ZONE = "UTC"

@@ -49,7 +49,13 @@ class Host:
             "keeps_backend": False,
             "programs": [],
         }
-        given |= {"data": "", "writable": [], "build_commands": [], "collectstatic": True}
+        given |= {
+            "data": "",
+            "writable": [],
+            "build_commands": [],
+            "allow_development": ["*"],
+            "collectstatic": True,
+        }
         given["public"] = []
         return install.converge({**given, "digest": archive.digest(entries), **options}, check)
 
