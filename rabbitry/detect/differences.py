@@ -65,7 +65,9 @@ def of_python(
         yield f"{python}, where {had.where} has {had.text}{remedy}"
 
 
-def of_listing(files: SourceFiles, listing: PurePosixPath) -> Iterator[str]:
-    """That a server gets none of the project's packages, if the file `listing` is missing."""
+def of_versions(files: SourceFiles, listing: PurePosixPath, *, has_constraints: bool) -> Iterator[str]:
+    """How the packages of the file `listing` may differ."""
     if not files.has(listing) and not packages.has_build_system(files, listing.parent):
         yield "no packages but Celery's, since no file lists any"
+    elif not has_constraints and listing.suffix == ".txt" and (names := packages.unpinned(files, listing)):
+        yield f"versions that {listing} leaves open: {some(names)}"

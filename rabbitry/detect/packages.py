@@ -190,6 +190,12 @@ def required_names(
     return wanted
 
 
+def unpinned(files: SourceFiles, listing: PurePosixPath) -> list[str]:
+    """The packages whose versions the requirements file `listing` leaves open."""
+    found = lines("\n".join(_lines(files, listing, set())))
+    return list(dict.fromkeys(line.name for line in found if line.name and not line.version))
+
+
 def age_fault(files: SourceFiles, listing: PurePosixPath) -> Fault | None:
     """The fault of a Celery in the requirements or the lock `listing` that is too old for a server."""
     if listing.suffix == ".txt":

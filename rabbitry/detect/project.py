@@ -67,8 +67,8 @@ class Project:
     search path; `requirements` is the requirements file if it has to be configured. `web_command` is the
     project's own for a web server. `web_settings` are Django's settings for the web server if they are not
     the workers'. `own_command` starts Celery through a program of the project's own. `others` are further
-    variables of the inventory.
-    `differences` say how a server would run its tasks otherwise, and `obstacle` why it could not at all.
+    variables of the inventory. `differences` say how a server would run its tasks otherwise, and `obstacle`
+    why it could not at all.
     """
 
     source: Path
@@ -147,7 +147,7 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     project.differences += [
         *left_out.rows(layout, taken, {*required, *installed.system, *installed.groups, *installed.extras}),
         *differences.of_python(image, own_python, chosen, works),
-        *differences.of_listing(files, listing),
+        *differences.of_versions(files, listing, has_constraints=bool(installed.constraints)),
     ]
     project.unused = [
         *unused.files(layout, _used_files(project, layout, taken)),

@@ -44,10 +44,7 @@ def summary(
     broker = project.seen.uses.broker if project.seen else ""
     if broker and "amqp" not in broker and has_rabbitmq and "stack_broker" not in project.others:
         keep = "; to keep Redis, write `stack_broker: redis` in your group_vars"
-        yield (
-            "differs",
-            f"the broker becomes RabbitMQ{keep if 'redis' in broker else f', where you have {broker}'}",
-        )
+        yield "differs", f"the broker becomes RabbitMQ{keep if 'redis' in broker else ''}"
     yield from (("differs", text) for text in (*project.differences, ACCOUNT))
     yield from (("note", note) for note in _notes(project))
     yield from (("not used", printable(line)) for line in project.unused)
@@ -121,10 +118,6 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
 def questions(entries: Sequence[Entry]) -> Iterator[str]:
     """What the user has to write for those of the `entries` that are open."""
     sent = some(sorted({str(entry.value.file) for entry in entries if entry.kind == Kind.SENT}))
-    return (
-        what.format(names, files=sent) for kind, what in ASKED.items() if (names := _named(entries, kind))
-    )
-
-
-def _named(entries: Sequence[Entry], kind: Kind) -> str:
-    return some((entry.name for entry in entries if entry.kind == kind), MOST)
+    for kind, what in ASKED.items():
+        if names := some((entry.name for entry in entries if entry.kind == kind), MOST):
+            yield what.format(names, files=sent)

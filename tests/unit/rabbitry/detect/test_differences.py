@@ -40,6 +40,7 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
     [
         ({"Dockerfile": IMAGE.replace("3.12", "3.9")}, "Python 3.11, where Dockerfile:1 has 3.9"),
         ({".python-version": "3.8.2"}, "Python 3.11, where .python-version has 3.8"),
+        ({"requirements.txt": "celery==5.6.3\nsix>1"}, "versions that requirements.txt leaves open: six"),
         ({"Dockerfile": f"{IMAGE}RUN mkdir a && playwright install"}, "not run: `playwright install`"),
         ({"Dockerfile": f"{IMAGE}RUN apt-get install gcc qpdf"}, "not installed: `qpdf`"),
         ({"Dockerfile": f"{IMAGE}RUN pip install --retries 3 --timeout 1.5 3to2"}, "not installed: `3to2`"),
