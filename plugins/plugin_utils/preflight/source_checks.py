@@ -13,8 +13,8 @@ from ..source import sent_values
 from ..source.application import Application
 from . import database
 
-# The keys of an application that the checks may read, beside `environment` and `database_url`.
-KEYS = ("name", "label", "project", "django_settings")
+# The keys of an application that the checks may read, beside `environment`, `database_url` and `programs`.
+KEYS = ("name", "label", "project", "django_settings", "allow_development")
 
 
 def subject(app: App, given: Mapping[str, object]) -> App | None:
@@ -26,6 +26,10 @@ def subject(app: App, given: Mapping[str, object]) -> App | None:
     names = {
         "environment": dict.fromkeys(app["environment"] or (), ""),
         "database_url": bool(app["database_url"]),
+        "programs": [
+            {"name": one["name"], "command": sent_values.development_server(one)}
+            for one in app["programs"] or ()
+        ],
     }
     return cast(App, {key: value for key, value in app.items() if key in KEYS} | names)
 
@@ -35,5 +39,5 @@ def judge(app: App | None, source: Application) -> tuple[list[Fault], list[str]]
     # The source's own faults name a file that cannot be read.
     with suppress(BundleError):
         if app:
-            return [], [*database.of_developer(app, source.entries), *sent_values.warnings(app, source)]
+            return [*sent_values.faults(app, source)], [*database.of_developer(app, source.entries)]
     return [], []

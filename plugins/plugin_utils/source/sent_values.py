@@ -1,33 +1,54 @@
-"""Warns of the known secrets and the modes for development that a server gets from the developer's `.env`."""
+"""Refuses the known secrets in a server's `.env`, and its web servers for development."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
+from ..fault import Fault
 from ..schema.app_types import App
+from ..schema.stack_types import Program
 from ..stack.apps import variable_of
 from . import development_values, dotenv_databases
 from .application import Application
 
+DEVELOPMENT_SERVER = re.compile(
+    r"\b(runserver)(?:_plus)?\b|(?<![\w-])(flask) (?:.* )?(run)\b|\b(fastapi dev)\b"
+)
 
-def warnings(app: App, source: Application) -> Iterator[str]:
-    """Yield warnings, with their hints, about the values that the inventory does not replace."""
-    given = {
-        *(app["environment"] or {}),
-        *(["SECRET_KEY", "DJANGO_SETTINGS_MODULE"] if app["django_settings"] else []),
-    }
-    variable = variable_of(app, "environment")
+
+def development_server(program: Program) -> str:
+    """The words by which a program's command starts a web server for development; "" if it starts none."""
+    command = program["command"]
+    found = DEVELOPMENT_SERVER.search(command if isinstance(command, str) else " ".join(map(str, command)))
+    return " ".join(filter(None, found.groups())) if found else ""
+
+
+def faults(app: App, source: Application) -> Iterator[Fault]:
+    """Yield a fault for what the inventory neither replaces nor allows.
+
+    A mode for development in `.env` is judged on the host, whose import shows whether it is loaded.
+    """
+    allowed = app["allow_development"] or []
+    given = {*allowed, *(app["environment"] or {}), *(["SECRET_KEY"] if app["django_settings"] else [])}
+
+    def keeping(*names: str) -> str:
+        return f"`{variable_of(app, 'allow_development')}: [{', '.join([*allowed, *names])}]`"
+
     for name, values in dotenv_databases.sent(source.entries):
         left = {key: text for key, text in values.items() if key not in given}
         found = development_values.of_dotenv(source.tree / name, left) if source.tree else {}
-        if known := [f"{key} (as in {file})" for key, file in found.items() if file]:
-            yield (
-                f"your `{name}` is deployed too, with secrets that anyone who can read the project knows: "
-                f"{', '.join(known)}\nhint: give each a new value in `{variable}`"
+        if known := {key: file for key, file in found.items() if file}:
+            listed = ", ".join(f"{key} (as in {file})" for key, file in known.items())
+            yield Fault(
+                f"your `{name}` is deployed too, with secrets that all who read the project know: {listed}",
+                f"give each a new value in `{variable_of(app, 'environment')}`; "
+                f"or keep them: {keeping(*known)}",
             )
-        if modes := [f"{key}={values[key].strip()}" for key, file in found.items() if not file]:
-            yield (
-                f"your `{name}` is deployed too, with values meant for development: "
-                f"{', '.join(modes)}\nhint: give each the server's value in `{variable}`, even if it is the "
-                "same"
+    for program in app["programs"] or ():
+        if program["name"] not in allowed and development_server(program):
+            yield Fault(
+                f"the program `{program['name']}` is a web server for development",
+                "add gunicorn or uvicorn to your packages, and write its command into "
+                f"`{variable_of(app, 'programs')}`; or keep it: {keeping(program['name'])}",
             )

@@ -1,4 +1,4 @@
-"""No known secret and no mode for development reaches a server unless `init` and `up` say so."""
+"""No known secret and no mode for development reaches a server unasked."""
 
 from __future__ import annotations
 
@@ -16,15 +16,19 @@ KEY = "JWT_SIGNING_KEY=open-sesame\n"
 
 
 def told(root, given):
-    """What `init` asks for, and the warnings of `up`, in a repository that ignores `.env`."""
+    """What `init` asks for, and what `up` refuses, in a repository that ignores `.env`."""
     laid(root, {**JOBS, ".gitignore": ".env\n", **given})
     subprocess.run("git init -q && git add -A", shell=True, cwd=root, check=True)
-    return " ".join(said(root, {}, "edit")), warnings(root)
+    return " ".join(said(root, {}, "edit")), refused(root)
 
 
-def warnings(root, **environment):
+def refused(root, allowed=(), programs=(), **environment):
     app = {"name": "", "environment": environment, "django_settings": ""}
-    return " ".join(sent_values.warnings(app, Application(tree=root, entries=folder.read(root))))
+    app |= {"allow_development": allowed, "programs": programs}
+    return " ".join(
+        f"{one.message} {one.hint}"
+        for one in sent_values.faults(app, Application(tree=root, entries=folder.read(root)))
+    )
 
 
 def reading(line):
@@ -42,25 +46,23 @@ def reading(line):
     ],
 )
 def test_a_secret_that_a_tracked_file_has_is_asked_for(tmp_path, given):
-    asked, warned = told(tmp_path, given)
-    assert "JWT_SIGNING_KEY" in asked and "JWT_SIGNING_KEY (as in " in warned
-    assert "sesame" not in asked + warned + text_of(tmp_path, {})
-    assert not warnings(tmp_path, JWT_SIGNING_KEY="new")
+    asked, refusal = told(tmp_path, given)
+    assert "JWT_SIGNING_KEY" in asked and "JWT_SIGNING_KEY (as in " in refusal
+    assert "sesame" not in asked + refusal + text_of(tmp_path, {})
+    assert not refused(tmp_path, JWT_SIGNING_KEY="new") and not refused(tmp_path, ["JWT_SIGNING_KEY"])
 
 
 def test_an_example_counts_without_a_repository(tmp_path):
     laid(tmp_path, {**JOBS, ".env": KEY, "env.sample": KEY})
-    assert "(as in env.sample)" in warnings(tmp_path)
+    assert "(as in env.sample)" in refused(tmp_path)
 
 
 @pytest.mark.parametrize(
     "line", ["APP_ENV=local", "FLASK_DEBUG=1", "MODE=dev", "CONF=conf.DevelopmentConfig"]
 )
 def test_a_mode_for_development_in_dotenv_is_shown(tmp_path, line):
-    asked, warned = told(tmp_path, {".env": line})
-    name, _, value = line.partition("=")
-    assert name in asked and line in warned
-    assert not warnings(tmp_path, **{name: value})
+    asked, refusal = told(tmp_path, {".env": line})
+    assert line.partition("=")[0] in asked and not refusal
 
 
 @pytest.mark.parametrize(
@@ -71,7 +73,15 @@ def test_a_mode_for_development_in_dotenv_is_shown(tmp_path, line):
             (line, line)
             for line in (
                 *("API_KEY=", "TOKEN_URL=/login", "TOKEN_TTL=86400000", "STRIPE_PUBLIC_KEY=pk_1"),
-                *("POSTGRES_PASSWORD=shop", "TEST_PASSWORD=shop", "DEBUG=0", "STORAGE=local", "APP_ENV=prod"),
+                *(
+                    "POSTGRES_PASSWORD=shop",
+                    "TEST_PASSWORD=shop",
+                    "DEBUG=0",
+                    "STORAGE=local",
+                    "APP_ENV=prod",
+                    "LOG_LEVEL=debug",
+                    "DB_USER=dev",
+                ),
             )
         ),
     ],
@@ -92,9 +102,24 @@ def test_a_mode_from_a_deployment_or_a_default_is_left_to_the_user(tmp_path, def
 
 @pytest.mark.parametrize(("file", "is_loaded"), [(".flaskenv", True), (".flaskenv.example", False)])
 def test_the_file_that_flask_loads_by_itself_counts_too(tmp_path, file, is_loaded):
-    laid(tmp_path, {**JOBS, file: "FLASK_DEBUG=true"})
-    assert ("FLASK_DEBUG=true" in warnings(tmp_path)) is is_loaded
-    assert not warnings(tmp_path, FLASK_DEBUG="0")
+    assert bool(told(tmp_path, {file: KEY, "env.sample": KEY})[1]) is is_loaded
+
+
+@pytest.mark.parametrize(
+    ("command", "is_refused"),
+    [
+        ("python -m django runserver $ADDRESS", True),
+        (["flask", "--app", "shop", "run"], True),
+        ("fastapi run shop.py", False),
+        ("gunicorn run:app", False),
+        ("flask consume --dry-run", False),
+    ],
+)
+def test_a_web_server_for_development_is_refused_unless_it_is_allowed(tmp_path, command, is_refused):
+    laid(tmp_path, JOBS)
+    programs = [{"name": "web", "command": command}]
+    assert ("stack_app_allow_development: [web]" in refused(tmp_path, programs=programs)) == is_refused
+    assert not refused(tmp_path, ["web"], programs)
 
 
 def test_a_secret_that_keeps_its_default_is_asked_for(tmp_path):

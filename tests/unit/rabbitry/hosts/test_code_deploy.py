@@ -33,7 +33,13 @@ from tests.unit.shared.stack.stack_document import document
 GROUPS = {"mq": ["brokers"], "web1": ["workers", "scheduler"], "web2": ["workers"]}
 REPORT = {"tasks": {"tasks.add": {}}}
 SMOKE = [{"name": "tasks.add"}]
-OF_INVENTORY = {"environment": {"TOKEN": "hunter2"}, "database_url": "", "django_settings": ""}
+OF_INVENTORY = {
+    "allow_development": [],
+    "programs": [],
+    "environment": {"TOKEN": "hunter2"},
+    "database_url": "",
+    "django_settings": "",
+}
 NOTE = Fault("the disk is almost full")
 
 
