@@ -41,6 +41,7 @@ class CeleryApp:
     task_log: bool
     consumed: list[str]
     pools: list[str]
+    allow_development: list[str]
     programs: list[Command]
     facts: ImportedApp
     release_first: bool
@@ -156,6 +157,7 @@ def _celery_app(
         task_log="log" in app["task_records"],
         consumed=[] if app["own_queues"] else [*app["queues"], *app["also_declared"]],
         pools=list(dict.fromkeys(worker.get("pool", "prefork") for worker in app["workers"])),
+        allow_development=[*(app["allow_development"] or ())] if inputs.host.is_server else ["*"],
         programs=[program["command"] for program in programs],
         facts={
             "directory": state,

@@ -36,7 +36,7 @@ from ..schema.stack_types import AppEntry, StackVariables
 from ..stack import application_facts, apps, layout, rabbitmq_entries
 from ..stack.managed_addresses import managed_ca
 from . import projects
-from .inputs import Controller, Decisions, Host, Inputs, Inventory, Overrides, Stored
+from .inputs import Controller, Decisions, Host, Inputs, Inventory, Overrides, Stored, is_server
 from .make import as_variable, plan
 from .managed_entries import with_url_login
 from .servers import Servers
@@ -310,6 +310,7 @@ class _Gatherer:
             connection=connection,
             groups=list(given["group_names"]),
             layout=layout.host_layout(facts, connection == "local"),
+            is_server=is_server(given),
             supervisor=probed.get("supervisor", ""),
             python=probed.get("python", {}).get("executable", Host.python),
             newer_packages=probed.get("newer", ()),

@@ -46,8 +46,8 @@ class Inventory:
 
 @dataclass(frozen=True, kw_only=True)
 class Host:
-    """The host that the plan is for. The fields after `layout` have their defaults until the module `probe`
-    has inspected the host.
+    """The host that the plan is for. The fields after `is_server` have their defaults until the module
+    `probe` has inspected the host.
     """
 
     name: str
@@ -56,6 +56,7 @@ class Host:
     connection: str
     groups: Sequence[str]
     layout: Mapping[str, str]
+    is_server: bool = False
     supervisor: str = ""
     python: str = "/usr/bin/python3"
     newer_packages: Sequence[Mapping[str, str]] = ()
@@ -152,3 +153,8 @@ class Inputs:
     """True for `up --servers-only`, False for `up`; other runs leave each application as it is set up."""
     is_without_source: bool = False
     """Whether the run reads the source of no application, as on the way back to an earlier release."""
+
+
+def is_server(given: Mapping[str, object]) -> bool:
+    """Whether the host with the variables `given` is a server, and not the developer's own machine."""
+    return given.get("ansible_connection") != "local" or "rabbitry_settings" in given

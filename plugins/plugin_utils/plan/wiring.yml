@@ -13,8 +13,6 @@ wiring_app_roles: "{{ rabbitry_plan.by_app[wiring_app.label] }}"
 wiring_contained: "{{ stack_runs_on == 'compose' }}"
 wiring_project: "{{ ('rabbitry-' ~ stack_env) | lower | regex_replace('[^a-z0-9_-]', '-') }}"
 wiring_layout: "{{ ansible_facts | default({}) | rabbitry.stack.layout(ansible_connection | default('ssh') == 'local') }}"
-# The stack of the developer's own machine has a local connection, and no file of `init --env`.
-wiring_is_server: "{{ ansible_connection | default('ssh') != 'local' or rabbitry_settings is defined }}"
 # What is declared where the broker is managed.
 wiring_objects:
   exchanges: "{{ rabbitmq_exchanges }}"
@@ -36,7 +34,6 @@ rabbitmq_remove_unlisted: "{{ stack_prune }}"
 redis_default_login: "{{ stack_default_logins }}"
 
 # The role celery_app.
-celery_app_allow_development: "{{ wiring_app.allow_development if wiring_is_server | bool else ['*'] }}"
 celery_app_set: "{{ wiring_app.celery_set }}"
 celery_app_requirements_file: "{{ wiring_app.requirements }}"
 

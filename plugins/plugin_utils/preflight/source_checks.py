@@ -8,6 +8,7 @@ from typing import cast
 
 from ...module_utils.releases.archive import BundleError
 from ..fault import Fault
+from ..plan.inputs import is_server
 from ..schema.app_types import App
 from ..source import sent_values
 from ..source.application import Application
@@ -21,7 +22,7 @@ def subject(app: App, given: Mapping[str, object]) -> App | None:
     """What the checks know of an application, without its secrets; None unless the host with the variables
     `given` is a server.
     """
-    if given.get("ansible_connection") == "local" and "rabbitry_settings" not in given:
+    if not is_server(given):
         return None
     names = {
         "environment": dict.fromkeys(app["environment"] or (), ""),

@@ -179,6 +179,9 @@ celery_app_keep_failed_arguments: true
 
 ## Internal: only Rabbitry's own playbooks set these
 
+# The settings that may have a value for development, such as `DEBUG`; `*` stands for all.
+celery_app_allow_development: ['*']
+
 # Path of uv on the host; empty for the one on PATH, or else one that the role installs in the application's home.
 celery_app_uv: ""
 

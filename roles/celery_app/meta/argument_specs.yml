@@ -141,6 +141,11 @@ argument_specs:
         default: 65536  # `./inv render` copies from plugins/plugin_utils/schema/: stack_open_files
 
       ## Releases
+      celery_app_allow_development:
+        description: Internal. The settings that may have a value for development, such as `DEBUG`; `*` stands for all.
+        type: list
+        elements: str
+        default: ["*"]
       celery_app_pools:
         description: Pools that the workers use, such as `gevent`. A release that lacks a pool's package is refused.
         type: list
