@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator
 from itertools import takewhile
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.masking import may_be_secret
@@ -81,7 +81,7 @@ def packages(image: Process | None) -> Iterator[str]:
 
 def title(command: Command) -> Stated:
     """The first words of a command, up to its first option or secret."""
-    words: Sequence[str] = command.words[1:3]
+    words = command.words[1:3]
     shown = takewhile(lambda word: not (re.match("-(?!m$)", word) or may_be_secret("", word)), words)
     return command.stating(" ".join([command.program, *shown]))
 

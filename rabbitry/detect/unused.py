@@ -14,7 +14,7 @@ from rabbitry.detect.layout import Layout
 
 PRODUCTION = re.compile(r"(?<![a-z])(prod|production|prd)(?![a-z])", re.I)
 PLATFORMS = re.compile(r"(fly|render|railway|heroku)\.\w+")
-WORKERS = re.compile(rb"""CELERYD_\w+ *=|celery["',\s-]+(A|app|worker|multi)\b""")
+WORKERS = re.compile(rb"""(CELERYD_\w+|ExecStart) *=|\[program:|celery["',\s-]+(A|app|worker|multi)\b""")
 # Endings of files that configure something, unlike code, prose, pages and data.
 CONFIGURING = re.compile(r"|\.(ya?ml|toml|ini|cfg|conf|env|sh|service|j2|tf|hcl|nomad|json|prod\w*|default)")
 # {ending of a file for production: the variable that would name it}
@@ -32,7 +32,7 @@ def files(layout: Layout, used: Set[PurePosixPath]) -> Iterator[str]:
     for file in sorted(name for name in layout.files.names - read if stage_of(name) != Stage.DEVELOPMENT):
         is_configuring = CONFIGURING.fullmatch(file.suffix) and not file.name.lower().startswith("readme")
         if is_configuring and WORKERS.search(layout.files.text(file)):
-            what = "seems to describe workers; write their queues and limits into stack_workers"
+            what = "seems to describe services; write them into stack_programs or stack_workers"
         elif file in used:
             continue
         elif file.suffix in NAMED_BY and PRODUCTION.search(file.name):

@@ -200,7 +200,8 @@ def _question(variable: Variable, witnesses: Witnesses, scheme: str) -> Kind | N
         return None
     if any(development.is_for_development(name, text) for text in (default, had.text if had else "")):
         return Kind.DEVELOPMENT
-    if variable.is_required and not had and str(variable.file) in witnesses.imported:
+    is_address = re.search("REDIS|BROKER", name) and stack_values.WHOLE.fullmatch(name) and not default
+    if not had and (str(variable.file) in witnesses.imported if variable.is_required else is_address):
         return Kind.PERHAPS
     if variable.is_required or development_values.is_secret_value(name, default):
         return Kind.NEEDED

@@ -182,11 +182,13 @@ class Watch:
                 alias, options = one.validation_alias, kind.model_config
                 variable = alias if isinstance(alias, str) else options.get("env_prefix", "") + name
                 variable = variable if options.get("case_sensitive") else variable.upper()
-                is_plain = isinstance(one.default, (str, int)) or "Url" in type(one.default).__name__
-                self.uses.variables[variable] = f"{file}:0"
-                self.uses.fields[variable] = (
-                    None if one.is_required() else str(one.default) if is_plain else ""
+                is_hidden = hasattr(one.default, "get_secret_value")
+                default = one.default.get_secret_value() if is_hidden else one.default
+                text = (
+                    str(default) if isinstance(default, (str, int)) or "Dsn" in type(default).__name__ else ""
                 )
+                self.uses.variables[variable] = f"{file}:0"
+                self.uses.fields[variable] = None if one.is_required() else text
 
     def _is_code(self, text: str, setting: str) -> bool:
         """Whether the value of a setting names a module of an installed package, or something in one."""

@@ -64,6 +64,7 @@ UNIT = f"[Service]\nExecStart=/v/bin/{WORKER} -Q mail"
     [
         ({"deploy/default/celeryd": 'CELERYD_NODES="quick slow"'}, ["deploy/default/celeryd"]),
         ({"etc/w.service": UNIT, "etc/all.conf": f"command={WORKER}"}, ["etc/all.conf", "etc/w.service"]),
+        ({"inbox.service": "ExecStart=python inbox.py"}, ["inbox.service"]),
         ({"k8s/w.yaml": "args:\n  - celery\n  - -A\n  - jobs"}, ["k8s/w.yaml"]),
         ({f"etc/{name}.service": UNIT for name in "abcd"}, ["etc/"]),
         ({"Procfile": "w: celery multi start a b"}, ["Procfile"]),

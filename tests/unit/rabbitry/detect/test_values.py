@@ -287,3 +287,9 @@ def test_a_path_or_an_address_of_a_container_is_asked_for(tmp_path, value, is_co
     given = with_settings('os.getenv("STORE")', **{"compose.yml": yaml.dump({"services": services})})
     assert written(tmp_path, given).get("stack_app_environment") == ({"STORE": value} if is_copied else None)
     assert ("STORE" in str(said(tmp_path, given, "edit"))) != is_copied
+
+
+def test_a_variable_that_may_be_an_address_is_named(tmp_path):
+    given = with_settings(reading("SHOP_REDIS USE_REDIS"))
+    assert "stack_app_environment" not in written(tmp_path, given)
+    assert said(tmp_path, given, "edit")[0].startswith("x.yml: values for SHOP_REDIS, if")
