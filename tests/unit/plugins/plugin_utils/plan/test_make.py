@@ -134,6 +134,12 @@ def test_only_this_machine_gets_the_controllers_tools() -> None:
     assert (far.by_app["app"].celery_app.uv, far.watch.python) == ("", "/usr/bin/python3")
 
 
+@pytest.mark.parametrize(("is_server", "allowed"), [(True, ["DEBUG"]), (False, ["*"])])
+def test_only_a_server_refuses_values_for_development(is_server: bool, allowed: list[str]) -> None:
+    plan = planned(host={"is_server": is_server}, stack_app_allow_development=["DEBUG"])
+    assert plan.by_app["app"].celery_app.allow_development == allowed
+
+
 def test_each_of_several_applications_has_its_own_addresses_and_files() -> None:
     apps = [{"name": "shop", "environment": {"URL": "<stack_app_backend_url>"}}, {"name": "blog"}]
     plan = planned(stack_apps=apps, stack_tls="both", stored={**WITH_TLS, "app_passwords": ["a", "b"]})
