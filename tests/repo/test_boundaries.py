@@ -102,6 +102,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     # They judge a login and an unchanged host, and deploy code, as the playbooks do.
     "rabbitry/ansible/": ("rabbitry", *PURE, "ansible.parsing.vault", "ansible.errors", "yaml"),
     "rabbitry/connections/": ("rabbitry", *PURE),
+    "rabbitry/deploy/": ("rabbitry", *PURE),
     "rabbitry/hosts/": ("rabbitry", *PURE),
     # It tells the number of files that preflight has recorded.
     "rabbitry/commands/setup/addresses.py": ("rabbitry", *PURE),

@@ -126,7 +126,7 @@ EXCEPTIONS = {
         rabbitry/dev/processes.py __init__
         rabbitry/injected/rabbitry_records.py blpop delete set
         rabbitry/found/removal.py destroy
-        rabbitry/hosts/code_deploy.py deploy
+        rabbitry/deploy/code_deploy.py deploy
         rabbitry/projects/leftovers.py delete
         rabbitry/projects/membership.py settle
         rabbitry/projects/removal.py _run_without

@@ -7,12 +7,13 @@ from dataclasses import replace
 
 from rabbitry import report, terminal_text
 from rabbitry.ansible import playbooks
+from rabbitry.deploy import code_deploy
+from rabbitry.deploy.attempt import Attempt, forget_calls_for_deploy
 from rabbitry.dev_shared import dev_lock
 from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import unprinted
-from rabbitry.hosts import code_deploy, releases, unchanged
-from rabbitry.hosts.attempt import Attempt, forget_calls_for_deploy
+from rabbitry.hosts import releases, unchanged
 from rabbitry.hosts.releases import new_run
 from rabbitry.hosts.way_back import WayBack
 from rabbitry.messages import trial
@@ -74,7 +75,11 @@ def deploy(
                 if releases.has_temporary_worker(environment, stack):
                     raise StackError.of([UNFINISHED, *progress.faults], error.exit_code) from error
                 report.note("interrupted: hosts that already have the new release are being rolled back")
-            raise attempt.go_back(WayBack(environment, stack, attempt.run, progress), error) from error
+            faults = attempt.go_back(WayBack(environment, stack, attempt.run, progress), error.faults)
+            forget_calls_for_deploy()
+            raise StackError.of(
+                faults, error.exit_code, releases.where_each_runs(environment, stack)
+            ) from error
     unchanged.remember(environment, began, unchanged.ALL_BUT_SOURCES)
     running = _print_summary(attempt, stack)
     programs.print_pages(pages)

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from rabbitry import report, terminal_text
+from rabbitry.deploy.attempt import KILLED
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import StackError
 from rabbitry.events import unprinted
 from rabbitry.hosts import releases
-from rabbitry.hosts.attempt import KILLED
 from rabbitry.hosts.releases import new_run, targets
 from rabbitry.hosts.way_back import WayBack, releases_after
 from rabbitry.smoke import programs

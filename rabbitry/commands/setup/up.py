@@ -6,7 +6,7 @@ What only an option or a project needs is imported where it is used, since Ansib
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding, shown_name
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
@@ -16,6 +16,7 @@ from rabbitry.ansible import playbooks
 from rabbitry.commands.setup import addresses
 from rabbitry.connections import connect
 from rabbitry.controller import own_shell
+from rabbitry.deploy.attempt import Attempt, forget_calls_for_deploy
 from rabbitry.dev import redis_only, servers
 from rabbitry.dev.pause_services import refuse_other_hosts
 from rabbitry.dev_shared import dev_lock
@@ -23,7 +24,6 @@ from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
 from rabbitry.hosts import releases, unchanged
-from rabbitry.hosts.attempt import Attempt, forget_calls_for_deploy
 from rabbitry.hosts.way_back import WayBack
 from rabbitry.projects import default_logins as logins_setting
 from rabbitry.projects import membership, shared_servers
@@ -114,13 +114,11 @@ def up(
         except StackError as error:
             if not attempt.switches or error.exit_code == playbooks.INTERRUPTED:
                 raise
-            raise _go_back(attempt, extra, error) from error
+            raise _go_back(attempt, extra, error.faults) from error
     if is_first and connect.broker_here(membership.own_part(environment)):
         report.warnings(own_shell.advice(own_shell.look()))
     programs.print_pages(pages)
-    attempt.give_verdict(
-        [line for part in _switched(attempt) for line in releases.where_each_runs(environment, part)]
-    )
+    attempt.give_verdict(_running(attempt))
     if watch:
         _watch_code(environment, is_mounted=mounts_code)
 
@@ -179,21 +177,30 @@ def _switched(attempt: Attempt) -> list[Stack]:
     return [part for part in parts if part.app.home in homes]
 
 
-def _go_back(attempt: Attempt, extra: Variables, error: StackError) -> StackError:
+def _running(attempt: Attempt) -> list[str]:
+    """The sentences about what these applications run now."""
+    parts = _switched(attempt)
+    return [
+        f"{part.app.name}: {line}" if len(parts) > 1 else line
+        for part in parts
+        for line in releases.where_each_runs(attempt.environment, part)
+    ]
+
+
+def _go_back(attempt: Attempt, extra: Variables, faults: Sequence[Fault]) -> StackError:
     """Take the new releases back, and then apply the rest of the inventory. Returns the error to report."""
+    environment = attempt.environment
     with report.progress(attempt.verbose) as progress:
         for part in reversed(_switched(attempt)):
-            error = attempt.go_back(
-                WayBack(attempt.environment, part, attempt.run, progress, fits=False), error
-            )
-        if not any(fault.kind in ("no_way_back", "unreachable") for fault in error.faults):
+            faults = attempt.go_back(WayBack(environment, part, attempt.run, progress, fits=False), faults)
+        if not any(fault.kind in ("no_way_back", "unreachable") for fault in faults):
             try:
-                with last_up.recorded(attempt.environment) as record_start:
+                with last_up.recorded(environment) as record_start:
                     _change_hosts(attempt, {**extra, **KEEPS_RELEASES}, progress, record_start)
             except StackError as later:
-                return StackError.of([*error.faults, *later.faults], later.exit_code, error.ending)
+                faults = [*faults, *later.faults]
     forget_calls_for_deploy()
-    return error
+    return StackError.of(faults, ending=_running(attempt))
 
 
 def _within_limit(stack: Stack, extra: Variables) -> Stack:

@@ -12,7 +12,7 @@ from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
 pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 # Good code under each traffic, and the bad code that is judged soon. tests/unit/replay has every cell.
-BAD = {"idle": ["failing"], "backlog": ["discarding"], "long": [], "stopped": ["discarding"]}
+BAD = {"idle": [], "backlog": ["discarding"], "long": [], "stopped": ["discarding"]}
 
 
 def test_good_code_stays_and_bad_code_is_taken_back():

@@ -14,7 +14,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_record
 
 from rabbitry.ansible import logins, ssh_access
-from rabbitry.hosts import code_change, unchanged
+from rabbitry.deploy import code_change
+from rabbitry.hosts import unchanged
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES, HOST
 from tests.unit.shared.playbooks.variable_sources import (
     WAYS,

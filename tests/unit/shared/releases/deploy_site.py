@@ -13,9 +13,10 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import kep
 
 from rabbitry.ansible import playbooks
 from rabbitry.commands.daily import deploy, rollback
+from rabbitry.deploy import attempt
 from rabbitry.errors import Fault, StackError, not_reached
 from rabbitry.events import Result, unprinted
-from rabbitry.hosts import attempt, releases, way_back
+from rabbitry.hosts import releases, way_back
 from rabbitry.hosts.releases import ReleaseHistory
 from rabbitry.messages import trial
 from rabbitry.smoke import proof

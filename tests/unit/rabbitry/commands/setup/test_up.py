@@ -12,9 +12,9 @@ import pytest
 
 from rabbitry.cli.command import warnings_before_failure
 from rabbitry.commands.setup import addresses, up
+from rabbitry.deploy import attempt
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Result
-from rabbitry.hosts import attempt
 from rabbitry.smoke import proof
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Change

@@ -38,12 +38,13 @@ from rabbitry.ansible import host_lock, run_log
 from rabbitry.ansible.process import INTERRUPTED
 from rabbitry.connections import connect
 from rabbitry.connections.connection import Connection
+from rabbitry.deploy import code_change
+from rabbitry.deploy.attempt import Attempt
+from rabbitry.deploy.code_change import CodeChange
 from rabbitry.errors import Fault, StackError, paging
 from rabbitry.events import Play, Result
-from rabbitry.hosts import code_change, unchanged
+from rabbitry.hosts import unchanged
 from rabbitry.hosts.ask import DEADLINE
-from rabbitry.hosts.attempt import Attempt
-from rabbitry.hosts.code_change import CodeChange
 from rabbitry.hosts.unchanged import ALL_BUT_SOURCES
 from rabbitry.report import Progress
 from rabbitry.servers.clients import import_meanwhile

@@ -21,10 +21,11 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application 
 from rabbitry import report
 from rabbitry.ansible import host_lock
 from rabbitry.connections.connection import Connection
+from rabbitry.deploy import code_deploy
+from rabbitry.deploy.attempt import Attempt
 from rabbitry.errors import Crash, Fault, StackError, not_reached
 from rabbitry.events import unprinted
-from rabbitry.hosts import code_deploy, unchanged
-from rabbitry.hosts.attempt import Attempt
+from rabbitry.hosts import unchanged
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 from tests.unit.shared.projects.sources import Clone

@@ -8,9 +8,10 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
 from rabbitry import events, report
+from rabbitry.deploy import failed_deploy
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import unprinted
-from rabbitry.hosts import failed_deploy, proofs, releases
+from rabbitry.hosts import proofs
 from rabbitry.hosts.way_back import WayBack
 from rabbitry.messages import trial
 from rabbitry.report import Progress
@@ -71,12 +72,9 @@ class Attempt:
                 unprinted.drop(Fault("", subject=finding.subject))
         return findings
 
-    def go_back(self, back: WayBack, error: StackError) -> StackError:
-        """Give all hosts their former release after `error`, and return the error that says so."""
-        faults = failed_deploy.roll_back(back, [*error.faults, *self._overdue()], verbose=self.verbose)
-        forget_calls_for_deploy()
-        running = releases.where_each_runs(self.environment, back.stack)
-        return StackError.of(faults, error.exit_code, [*error.ending, *running])
+    def go_back(self, back: WayBack, faults: Iterable[Fault]) -> list[Fault]:
+        """Give all hosts their former release after these `faults`, and return the faults that say so."""
+        return failed_deploy.roll_back(back, [*faults, *self._overdue()], verbose=self.verbose)
 
     def give_verdict(self, running: list[str], killed: Iterable[Fault] = ()) -> None:
         """Record whether the release is proven, and end with the sentences about what is `running`. Raises
