@@ -11,7 +11,7 @@ from tests.support import application
 from tests.support.hosts import Host
 from tests.support.service import HostService
 from tests.support.wait import wait_until
-from tests.support.worker_services import arguments
+from tests.unit.shared.stack.worker_services import arguments
 
 FOLDER = "/tmp/pool"
 LOG = f"{FOLDER}/log"

@@ -7,8 +7,8 @@ from pathlib import Path
 
 from rabbitry.dev.commands import Command, Workplace
 from rabbitry.env.description import Service
-from tests.support import worker_services
 from tests.support.repository import ROOT
+from tests.unit.shared.stack import worker_services
 from tests.unit.shared.stack.app_description import HOME, described
 from tests.unit.shared.stack.stack_document import stack
 

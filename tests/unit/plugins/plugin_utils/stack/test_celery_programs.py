@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_programs import is_here
 
-from tests.support import worker_services
+from tests.unit.shared.stack import worker_services
 
 WEB = {"name": "web", "command": "gunicorn shop.wsgi", "port": 8000, "health": "/healthz"}
 SOCKET = "/run/rabbitry/stack-program-web/socket"

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
-from tests.support.worker_services import services
+from tests.unit.shared.stack.worker_services import services
 
 
 def command(**worker: Any) -> list[str]:

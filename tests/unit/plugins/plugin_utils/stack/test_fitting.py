@@ -27,8 +27,8 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.loader_variab
 
 from tests.support.celery_faults.library import LIB
 from tests.support.checkout import REPOSITORY
-from tests.support.worker_services import services
 from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
+from tests.unit.shared.stack.worker_services import services
 
 pytestmark = pytest.mark.ci
 

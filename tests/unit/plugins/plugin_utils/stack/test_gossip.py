@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.description import stack_description
 
-from tests.support.worker_services import arguments
 from tests.unit.shared.stack.plans import ALONE, planned
+from tests.unit.shared.stack.worker_services import arguments
 
 
 def plan(hosts, names, on="web1", **own):
