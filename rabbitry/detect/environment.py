@@ -73,7 +73,5 @@ def _named(files: SourceFiles, file: PurePosixPath) -> Iterator[tuple[Variable, 
         is_required = bool(is_read and found["alone"] and not found["reader"].endswith(("getenv", ".get")))
         line, default = text.count("\n", 0, found.start()) + 1, found["text"] or found["word"] or ""
         setting = ASSIGNED.search(text, text.rfind("\n", 0, found.start()) + 1, found.start())
-        yield (
-            Variable(found["name"], file, line, default, is_required, setting[1] if setting else ""),
-            is_read,
-        )
+        target = setting[1] if setting else ""
+        yield Variable(found["name"], file, line, default, is_required, target), is_read

@@ -73,7 +73,8 @@ def image_of(layout: Layout) -> Process | None:
     with_python = (
         process
         for process in layout.deployments.processes
-        if process.image and "python" in process.image.text
+        if process.image
+        and ("python" in process.image.text or (process.build and any(map(web.is_server, process.commands))))
         # A folder with other requirements has another program.
         if layout.home.is_relative_to(packages.home(layout.files, process.image.file.parent))
     )

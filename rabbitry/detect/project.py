@@ -137,7 +137,8 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     if layout.module:
         _add_module(project, layout, layout.module)
         _add_processes(project, layout, layout.module, taken)
-    release = _release_packages(project, layout)
+    release = ReleasePackages(files, home, installed, seen.uses if seen else Uses())
+    project.unlisted = release.add_used(project.evidence.loaded if project.evidence else ())
     required, project.compiled = release.brought(), release.compiled()
     project.has_tables = bool(project.database and required & database.SQLALCHEMY)
     installed.system |= dict.fromkeys(packages.system(required, project.compiled), str(listing))
@@ -258,11 +259,9 @@ def _add_environment(
     if (app := witnesses.deployed.get("FLASK_APP")) and any(step.words[0] == "flask" for step in commands):
         # The program `flask` reads it to find the application.
         variables["FLASK_APP"] = environment.Variable("FLASK_APP", app.file)
-    release = _release_packages(project, layout)
-    project.unlisted = release.add_used(loaded)
     defaults = {name: one.default for name, one in variables.items()}
     defaults |= {name: one.text for name, one in seen.of_shell().items()} if seen else {}
-    project.evidence = Evidence(files, layout.source, loaded, release.uses, defaults)
+    project.evidence = Evidence(files, layout.source, loaded, seen.uses if seen else Uses(), defaults)
     project.database = database.kind(_signs_of_database(project, layout, variables, witnesses))
     project.environment = [
         *values.entries(variables, witnesses, project.database.text if project.database else "")
@@ -312,9 +311,3 @@ def _add_broker_and_results(
             *map(files.text, loaded if uses else files.python()),
         ]
         project.stores_no_results = not any(map(NAMES_BACKEND.search, texts))
-
-
-def _release_packages(project: Project, layout: Layout) -> ReleasePackages:
-    return ReleasePackages(
-        layout.files, layout.home, project.installation, project.seen.uses if project.seen else Uses()
-    )

@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
-from pathlib import PurePosixPath
 
 from rabbitry.detect.deployment import compose, dockerfile, procfile
 from rabbitry.detect.deployment.process import Command, Process, Stage
@@ -13,8 +12,8 @@ from rabbitry.detect.parsing.source_files import SourceFiles
 
 # Within a stage, the files of an earlier reader are preferred.
 READERS = (procfile.processes, compose.processes, dockerfile.processes)
-# A word in the name of a file that is for tests, or the whole name of its folder.
-FOR_TESTS = re.compile(r"(?<![a-z])((unit|py|run)?test(s|ing)?|e2e)(?![a-z])", re.I)
+# A folder for tests, or such a word in the name of a file.
+FOR_TESTS = re.compile(r"(^|/)e2e/|(?<![a-z])((unit|py|run)?test(s|ing)?|e2e)(?![a-z])[^/]*$", re.I)
 
 
 @dataclass(frozen=True)
@@ -34,10 +33,8 @@ class Deployments:
     @classmethod
     def of(cls, files: SourceFiles) -> Deployments:
         """Read all deployment files of a project, except those for its tests."""
-        files = replace(
-            files, names=frozenset(name for name in files.names if not _is_for_tests(files, name))
-        )
-        found = [process for reader in READERS for process in reader(files)]
+        meant = frozenset(name for name in files.names if not FOR_TESTS.search(str(name)))
+        found = [process for reader in READERS for process in reader(replace(files, names=meant))]
         developing = {process.deployment for process in found if _develops(process)}
         for at, process in enumerate(found):
             if process.stage == Stage.ANY and process.deployment in developing:
@@ -57,12 +54,6 @@ class Deployments:
         """These processes, and those that run together with one of them."""
         groups = {(process.deployment, process.stage) for process in processes}
         return [process for process in self.processes if (process.deployment, process.stage) in groups]
-
-
-def _is_for_tests(files: SourceFiles, file: PurePosixPath) -> bool:
-    """Whether a file's name says so; the project's own name in it, as in `speed-test.yml`, does not."""
-    name = file.name.removeprefix(files.root.name)
-    return bool(FOR_TESTS.search(name) or any(map(FOR_TESTS.fullmatch, file.parts)))
 
 
 def _develops(process: Process) -> bool:

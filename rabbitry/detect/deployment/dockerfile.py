@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 
 from rabbitry.detect.deployment import shell_words
 from rabbitry.detect.deployment.process import Command, Place, Process, Stage, Stated, inside, stage_of
-from rabbitry.detect.deployment.shell import KNOWN, Shell, texts
+from rabbitry.detect.deployment.shell import Shell, texts
 from rabbitry.detect.parsing.source_files import SourceFiles
 
 NAME = re.compile(r"(.+\.)?(dockerfile|containerfile)([-_.](?!dockerignore|md$).+)?", re.I)
@@ -24,10 +24,7 @@ FLAGS = re.compile(r"(?:--\S+\s+)*")
 
 @dataclass(frozen=True)
 class Image:
-    """A stage of a Dockerfile. `build` has the commands of the stages that it copies from, too.
-
-    `builder` is the base with Python of such a stage, if this one has another base.
-    """
+    """A stage of a Dockerfile. `build` has the commands of the stages that it copies from, too."""
 
     base: Stated
     place: Place = field(default_factory=Place)
@@ -37,17 +34,13 @@ class Image:
     entrypoint: Sequence[str] = ()
     command: Sequence[str] = ()
     start: Stated | None = None
-    builder: Stated | None = None
 
     def process(self, files: SourceFiles, name: Stated, stage: Stage) -> Process:
         """The Process `name` that a container of this image runs; `stage` is production or the like."""
         start = self.start or name
         shell = Shell(files, start.file, self.place, dict(self.environment), start.line)
         commands = shell.start([*self.entrypoint, *self.command])
-        # A proxy's image takes only static files from its stage with Python.
-        runs_python = any(KNOWN.fullmatch(command.program) for command in commands)
-        base = self.builder if self.builder and runs_python else self.base
-        return Process(name, name.file, stage, commands, base, self.build)
+        return Process(name, name.file, stage, commands, self.base, self.build)
 
 
 def processes(files: SourceFiles) -> Iterator[Process]:
@@ -142,9 +135,7 @@ def _copied(
         other = stages.get(origin[1].lower(), Image(image.base))
         own = [candidate for source in sources for candidate in other.place.candidates(source)[:1]]
         build = (*(command for command in other.build if command not in image.build), *image.build)
-        bases = (image.base, image.builder, other.base, other.builder)
-        builder = next((base for base in bases if base and "python" in base.text), None)
-        image = replace(image, build=build, builder=builder)
+        image = replace(image, build=build)
     else:
         own = [one for source in sources if (one := inside(context, source.lstrip("/").removesuffix("*")))]
     mounts = []

@@ -52,7 +52,7 @@ def test_a_start_script_in_the_images_root_gives_its_steps_but_no_tests_or_own_v
         ({"Dockerfile.front": f"{BUILDER}FROM nginx\nCOPY --from=build /static /html\n"}, None),
         ({"manual/Dockerfile": BUILDER, "manual/requirements.txt": "mkdocs\n"}, None),
         ({"Dockerfile.integration-tests": BUILDER}, None),
-        ({"Dockerfile": f"{BUILDER}FROM debian\nCOPY --from=build /usr /usr\nCMD gunicorn x\n"}, "3.14"),
+        ({"Dockerfile": BUILDER}, "3.14"),
     ],
 )
 def test_only_the_applications_image_gives_python_and_packages(tmp_path, given, python):
@@ -60,10 +60,15 @@ def test_only_the_applications_image_gives_python_and_packages(tmp_path, given, 
     assert values.get("stack_app_python") == python and ("stack_app_packages" in values) == bool(python)
 
 
+def test_an_image_that_copies_its_python_gives_its_packages(tmp_path):
+    image = f"{BUILDER}FROM debian\nCOPY --from=build /usr /usr\nCMD gunicorn x\n"
+    assert written(tmp_path, {**JOBS, "Dockerfile": image})["stack_app_packages"] == ["git"]
+
+
 @pytest.mark.parametrize(
     ("name", "counts"),
-    [("unit-tests.compose.yml", False), ("e2e/compose.yml", False), ("speed-test.compose.yml", True)],
+    [("unit-tests.compose.yml", False), ("e2e/compose.yml", False), ("test_shop/latest.compose.yml", True)],
 )
 def test_a_deployment_for_tests_is_no_evidence(tmp_path, name, counts):
     compose = "services: {w: {command: celery -A mill worker -Q live}}"
-    assert ("live" in text_of(tmp_path / "speed-test", {**SITE, name: compose})) == counts
+    assert ("live" in text_of(tmp_path, {**SITE, name: compose})) == counts
