@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 
@@ -89,8 +89,10 @@ class Attempt:
         if self.switches:
             proofs.remember(self.environment, self.run, is_proven=not (result.doubts or result.failures))
         if result.failures:
-            failure = Fault("no task has succeeded on the new workers", "./inv tasks --failed")
-            raise StackError.of([*faults, replace(failure, log=tuple(result.failures))], NO_SUCCESS, running)
+            report.line()
+            message = "no task has succeeded on the new workers"
+            faults.append(Fault(message, "./inv tasks --failed", tuple(result.failures)))
+            raise StackError.of(faults, NO_SUCCESS, running)
         if faults:
             result.print_if_unproven()
             raise StackError.of(faults, KILLED, running)
