@@ -128,7 +128,8 @@ def _judge_own_tasks(
     result: Result,
 ) -> None:
     """Add to `result` what the tasks of the last `seconds` show. Raises Broken if they hang."""
-    result.has_succeeded = None if any(backlog.is_moving for backlog in backlogs) else False
+    earlier = result.has_succeeded
+    result.has_succeeded = earlier or (None if any(backlog.is_moving for backlog in backlogs) else False)
     if not (clients.stack.app.task_outcomes and clients.stack.app.workers):
         result.doubts += [f"no outcomes are recorded, and {backlog}" for backlog in backlogs]
         return
@@ -144,7 +145,7 @@ def _judge_own_tasks(
     for refuted in (one for one in proofs if one.result == REFUTED):
         raise Broken(refuted.reason, hint=HANGS)
     result.doubts += [one.reason for one in proofs if one.result == NOT_PROVEN]
-    result.has_succeeded = tasks.has_succeeded
+    result.has_succeeded = earlier or tasks.has_succeeded
     result.failures += tasks.failures(clients.stack.alerts.ignores)
 
 

@@ -26,6 +26,8 @@ OF_RELEASE_RUN = {"source", "package", "existing", "venv", "packages", "facts", 
 OF_RELEASE_RUN |= {"again", "origin", "cache", "kept"}
 OF_ROLLOUT_RUN = {"release", "venv", "part", "by", "run", "later"}
 COMMANDS = {"commands": "{{ celery_app_release_commands if celery_app_release_first else [] }}"}
+# The keys of an application by which messages name it and its variables.
+NAMING = ("name", "label", "project")
 # Many templates use them, so they are resolved first.
 COMMON = ["__celery_app_layout", "__celery_app_suffix"]
 
@@ -55,7 +57,7 @@ class Recorder:
         """The record of an application whose role has the resolved variables `values`. None unless its
         release is a copy of a folder's files, and runs in an environment that Rabbitry builds.
         """
-        of_source = {key: value for key, value in app.items() if key in (*KEYS.values(), "index")}
+        of_source = {key: value for key, value in app.items() if key in (*KEYS.values(), *NAMING, "index")}
         is_as_fetched = all(values.get(ROLE[name]) == of_source[key] for name, key in KEYS.items())
         if not source.root or app["venv"] or not is_as_fetched:
             return None
@@ -73,7 +75,7 @@ class Recorder:
         own = {"source": str(source.root), "requirements": requirements}
         names = (name for name in values if name.startswith("celery_app_"))
         return {
-            "app": cast(App, {**of_source, **own, "name": app["name"], "label": app["label"]}),
+            "app": cast(App, {**of_source, **own}),
             "checked": source_checks.subject(app, self.resolver.given),
             "packages": deploy.packages_checksum(source),
             "source_variables": {name: value for name, value in values.items() if name in deploy.SOURCES},
