@@ -186,12 +186,6 @@ tasks:
   type: list
   elements: str
   returned: changed
-queues:
-  description: >-
-    The queues that the application declares or sends tasks to, its default queue first. Each has the first
-    C(task) that is sent to it, its C(arguments), and whether it is C(durable) and C(auto_delete).
-  type: dict
-  returned: success
 needs_servers: {description: Whether the import waits for the servers., type: bool, returned: if it does}
 import_seconds: {description: How long the import took., type: float, returned: if it was imported}
 report:

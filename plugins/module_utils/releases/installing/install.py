@@ -128,8 +128,6 @@ def trial_run(
         digest,
         used=facts.get("used", True),
         tried=[*facts.get("tried", []), trial][-10:],
-        # Earlier releases of Rabbitry read the queues here.
-        queues=imported.queues,
         report=imported.report,
         built=build.done,
         collected=build.collected,
@@ -278,7 +276,6 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
         "path": str(home / new_links[0]),
         "digest": digest,
         "venv": Path(new_links[1]).name,
-        "queues": (note or {}).get("queues", {}),
         "report": (note or {}).get("report", {}),
     }
     if result["changed"]:
@@ -319,7 +316,6 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
                 result |= {
                     "tasks": imported.tasks,
                     "notes": imported.notes + queue_notes,
-                    "queues": imported.queues,
                     "report": imported.report,
                     "import_seconds": imported.seconds,
                     "changed": result["changed"] or is_built,
