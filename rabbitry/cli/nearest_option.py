@@ -35,7 +35,9 @@ def corrected(typed: Sequence[str], unknown: str, options: Collection[str]) -> s
     purposes = [names for names in map(str.split, SAME_PURPOSE) if {name, f"{name}="} & {*names}]
     # Spelling decides only for a name that is not known: `--tail` is no slip for `--all`.
     near = [(other, f"{name}=" in names) for names in purposes for other in names]
-    near = near or [(other, False) for other in own if slips.is_slip(name, other) and other not in DELETING]
+    # A single letter is too short to be a slip.
+    slipped = [other for other in own if name[1:] and slips.is_slip(name, other) and other not in DELETING]
+    near = near or [(other, False) for other in slipped]
     for at, word in enumerate(typed):
         option, sign, value = word.partition("=")
         for other, drops_value in near if option == unknown else ():

@@ -112,7 +112,9 @@ def test_the_failed_tasks_are_listed_and_sent_again(shop):
     assert shop.inv("tasks", "--again", one).out.strip() == f"{one} was sent again"
     assert "nothing was sent" in shop.inv("tasks", "--failed", "NameError", "--again", check=False).text
     others = failed["kept"] - 1
-    assert f"sent again: {others} of {others}" in shop.inv("tasks", "--failed", "NameError", "-g", "-y").out
+    assert (
+        f"sent again: {others} of {others}" in shop.inv("tasks", "--failed", "NameError", "--again", "-y").out
+    )
     wait_until(lambda: re.search("SUCCESS|TimeoutError", shop.inv("tasks", one).out), 60, every=2)
     after = shop.failures("NameError")["shop.work", "NameError"]
     assert (after["failed"], after["kept"]) == (failed["failed"], 0)

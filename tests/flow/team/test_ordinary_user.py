@@ -132,8 +132,8 @@ def test_ctrl_c_at_the_question_leaves_the_terminal_as_it_was(laptop: Laptop) ->
 
 def test_a_letter_replaces_no_passwords_unasked(laptop: Laptop) -> None:
     before = laptop.shell.type("invoke secrets app").text
-    screen = laptop.shell.type("invoke up -n", answers=[""], check=False)
-    assert screen.rc == 1 and "`-n` means `--new-passwords`" in screen.text
+    screen = laptop.shell.type("invoke up -n", check=False)
+    assert screen.rc == 1 and "there is no option `-n`" in screen.text
     assert laptop.shell.type("invoke secrets app").text == before
 
 

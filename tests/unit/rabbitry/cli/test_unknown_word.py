@@ -92,10 +92,10 @@ def test_no_drawn_word_is_answered_with_a_command_that_deletes_or_stops() -> Non
 
 
 @pytest.mark.parametrize(
-    ("typed", "hint"), [("--drp", ""), ("--sned", "./inv dead-letters --send"), ("--sender", "")]
+    ("typed", "hint"), [("--drp", ""), ("--sned", "./inv dead-letters --send"), ("--sender", ""), ("-n", "")]
 )
 def test_no_slip_is_corrected_to_an_option_that_deletes(typed: str, hint: str) -> None:
-    assert corrected(["dead-letters", typed], typed, ["--drop", "--send"]) == hint
+    assert corrected(["dead-letters", typed], typed, ["--drop", "--send", "--on"]) == hint
 
 
 @pytest.mark.parametrize("typed", ["pasword", "passsword", "passwrod", "passwort", "Password", "assword"])
