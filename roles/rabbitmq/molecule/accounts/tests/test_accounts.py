@@ -128,12 +128,13 @@ def test_guest_goes_again(broker: Broker, converge: Converge) -> None:
     assert broker.api("/api/overview", "guest", "guest").status == 401
 
 
-def test_a_user_that_is_no_longer_listed_is_kept(broker: Broker, machine: Remote, converge: Converge) -> None:
+def test_a_user_that_is_no_longer_listed_goes(broker: Broker, machine: Remote, converge: Converge) -> None:
     fewer = [one for one in users(machine) if one["name"] != "watcher"]
-    assert converge(rabbitmq_users=fewer) == 1  # the document that a new node would load
-    assert broker.api("/api/overview", "watcher").status == 200
+    assert converge(rabbitmq_users=fewer) == 2  # the user, and the document that a new node would load
+    assert broker.api("/api/overview", "watcher").status == 401
     assert converge(rabbitmq_users=fewer) == 0
-    assert converge() == 1
+    assert converge() == 2
+    assert broker.api("/api/overview", "watcher").status == 200
 
 
 def test_another_default_queue_type(
