@@ -189,6 +189,14 @@ def test_the_source_is_checked_as_by_preflight(make, monkeypatch) -> None:
     assert not site.deploy() and site.calls == ["judged"]
 
 
+@pytest.mark.parametrize(("own", "is_sent"), [("open-sesame", False), ("another", True)])
+def test_the_key_of_an_example_is_not_sent(make, own: str, is_sent: bool) -> None:
+    site = make()
+    (site.source / ".env.example").write_text("TOKEN_SIGNING_KEY=open-sesame")
+    (site.source / ".env").write_text(f"TOKEN_SIGNING_KEY={own}")
+    assert (bool(site.deploy()), bool(site.calls)) == (is_sent, is_sent)
+
+
 def test_a_busy_host_is_left_to_the_playbook_before_any_build(make) -> None:
     site = make()
     site.answers["lock", "mq"] = None
