@@ -20,6 +20,7 @@ UP, PACE = 900, 10
 VARIABLES = f"inventory/group_vars/{ENV}.yml"
 DECISIONS = {
     "stack_bind": "0.0.0.0",
+    "stack_tls": "off",
     "stack_longest_task": 60,
     "stack_queues": ["default"],
     "stack_workers": [{"name": "default", "queues": ["default"], "concurrency": 1}],

@@ -21,6 +21,7 @@ NAMES, ENV, SOURCE = ["w1", "w2", "w3"], "verdict", "application"
 SHOP = (Path(__file__).parents[1] / "support/failover/ledger_shop.py").read_text()
 DECISIONS = {
     "stack_bind": "0.0.0.0",
+    "stack_tls": "off",
     "stack_app_source": f"{ssh.CLONE}/{SOURCE}",
     "stack_app_module": "shop",
     "stack_longest_task": 10,

@@ -122,7 +122,7 @@ def check_address(
         yield Fault(
             f"host {host} cannot listen on `{address}`, since it does not know that as an address of its own "
             "that other hosts can reach",
-            f"hostname -I   # on {host}; write the one that the other hosts reach as its `stack_address`, or "
+            f"write the IP address of {host} that the other hosts reach as its `stack_address`, or write "
             "`stack_bind: 0.0.0.0` to listen on all",
         )
 
