@@ -108,6 +108,7 @@ def entries(variables: Mapping[str, Variable], witnesses: Witnesses, scheme: str
     `variables` are those that the code reads, and `scheme` is that of its database, or "".
     """
     given = stack_values.GIVEN | (stack_values.GIVEN_TO_DJANGO if witnesses.django else set())
+    given |= {name for name in variables if name.startswith("RABBITRY_")}
     read = {name: variable for name, variable in variables.items() if name not in given}
     samples = {name: "".join(one.text for one in witnesses.values_of(read[name])[:1]) for name in read}
     addresses = stack_values.addresses(samples, {name for name in read if read[name].is_required})

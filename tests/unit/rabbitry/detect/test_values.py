@@ -28,6 +28,11 @@ def reading(reads):
     return "\n".join(f"os.getenv{tuple(word.split('='))}" for word in reads.split())
 
 
+def test_a_variable_of_the_stack_is_not_asked_for(tmp_path):
+    given = with_settings('A = os.environ["RABBITRY_DATA"], os.environ["TITLE"]')
+    assert said(tmp_path, given, "edit") == ["x.yml: values for TITLE"]
+
+
 def test_only_what_is_needed_is_asked_for(tmp_path):
     lines = (
         'A = os.environ["TITLE"], os.environ["API_TOKEN"], os.environ["OWNER"], os.getenv("SIZE", 1)\n'
