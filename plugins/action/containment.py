@@ -44,7 +44,7 @@ GROUP = 10001
 # An image is built with the modules that compose/fill.py imports, which fill the environments of hosts too.
 BUILDER = "ansible_collections/rabbitry/stack/plugins/module_utils"
 FILLING = (
-    "hints",
+    "messages.hints",
     "releases.error",
     "virtualenv.install",
     "virtualenv.pythons",
