@@ -25,8 +25,13 @@ FAULTS = {
     "no sudo": (rf"(?:^|&& |; |\| |: )(?:{OF_ROOT}) \S", "sudo apt-get update && systemctl stop redis"),
     "a list without the user's entries": (r"\b(?:stack|celery)_\w+: \[[^]]", "write `stack_users: [X]`"),
 }
-# Their lists are examples, or are for a variable that the user has not set.
-NEW_LISTS = ("plugins/plugin_utils/schema/", "rabbitry/detect/", "rabbitry/commands/diagnosis/watch.py")
+# Their lists are examples, are for a variable that the user has not set, or begin with the user's entries.
+NEW_LISTS = (
+    "plugins/module_utils/releases/refusals.py",
+    "plugins/plugin_utils/schema/",
+    "rabbitry/detect/",
+    "rabbitry/commands/diagnosis/watch.py",
+)
 
 
 def strings(node: ast.AST) -> list[str]:

@@ -14,14 +14,16 @@ from datetime import UTC, datetime
 from itertools import count
 from types import SimpleNamespace
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import from_json
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import flow, tasks
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes import unfinished
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.broker_figures import BrokerAnswer
 
 from rabbitry.stack.model import Stack
 from tests.support.celery_faults.library import LIB
 from tests.unit.shared.evidence.quick import EMPTY, NOW, PORT, quick, service
-from tests.unit.shared.evidence.typed import overview_of
+from tests.unit.shared.evidence.typed import built, overview_of
 from tests.unit.shared.servers.fake_record import FakeRedis
 from tests.unit.shared.stack.stack_document import SECRETS, document
 
@@ -306,9 +308,9 @@ class Site:
     def status(self):
         """Return the Overview that `status` would print now."""
         stack = self.stack()
-        question, answer = Question(stack, SECRETS, "localhost"), self._broker(stack)
+        question, answer = Question(stack, SECRETS, "localhost"), built(BrokerAnswer, self._broker(stack))
         parts = {"flow": flow.collect(question, answer, everywhere=False), "work": tasks.collect(question)}
-        state = quick(self.now - NOW, answer=answer, **json.loads(json.dumps(parts)))
+        state = quick(self.now - NOW, answer=from_json.as_data(answer), **from_json.as_data(parts))
         state["services"] |= {
             f"stack-worker-{one.name}": service(since=one.tally.runs.started, **{"from": [PORT + one.pid]})
             for one in self.workers
