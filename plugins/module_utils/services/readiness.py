@@ -139,6 +139,7 @@ class ServiceFault(Fault):
     """The reason why a service is not ready, with the name of the service."""
 
     service: str
+    has_exited: bool = False
 
 
 @dataclass(frozen=True)
@@ -177,7 +178,8 @@ def start(control: Control, services: Sequence[Service]) -> None:
         for service in (one for one in services if states[one.name].reason and not states[one.name].pid):
             problem = f"cannot be started: {states[service.name].reason}"
             fault = _fault(control, service, problem, None)
-            raise NotStarted(fault.message, fault.hint, fault.log or (error.message,)) from error
+            log = fault.log or (error.message,)
+            raise NotStarted(fault.message, fault.hint, log, service=service.name) from error
         raise
 
 
@@ -213,7 +215,8 @@ def wait(
             if not_ready and time.monotonic() - began > seconds:
                 problem = f"is not ready after {timeouts[name]:g} s: {not_ready}"
             if problem:
-                faults.append(_fault(control, service, problem, previous.marks, is_running=state.running))
+                fault = _fault(control, service, problem, previous.marks, is_running=state.running)
+                faults.append(replace(fault, has_exited=not not_ready))
             elif not not_ready:
                 ready[name] = state
             if problem or not not_ready:

@@ -18,7 +18,7 @@ from ..packages.errors import PackageError
 from ..records import seal
 from ..records.changes import removal
 from ..records.ledger import load_all
-from . import lost_data, order, power_cut, restarts, sandbox, supervisor
+from . import lost_data, order, power_cut, put_back, restarts, sandbox, supervisor
 from .control import Control
 from .converge import Converge
 from .data_dir import DataOptions
@@ -94,6 +94,7 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
         ]
     run = Converge(control, arguments["owner"], check)
     run.look_at_servers(arguments["data"])
+    earlier = put_back.Earlier(run)
     if arguments["data"] and arguments["state"] in ("started", "restarted"):
         _notice_loss(run, arguments["data"], services)
     if arguments["packages"]:
@@ -109,10 +110,11 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     if state in ("started", "restarted"):
         if not check:
             _refuse_unknown_accounts(services)
-        with power_cut.mended(run, services, arguments["data"]):
-            run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
-        if arguments["wait"] and not check:
-            run.wait(services)
+        with put_back.after_failure(earlier, arguments["programs"], arguments["data"]):
+            with power_cut.mended(run, services, arguments["data"]):
+                run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
+            if arguments["wait"] and not check:
+                run.wait(services)
     elif state == "present":
         run.describe(services, arguments["programs"], arguments["prune"])
     elif state == "stopped":
