@@ -104,7 +104,7 @@ def run_due(
     try:
         run_all(due, place)
     except DeploymentError:
-        if not releases.was_used(digest):
+        if not releases.facts(digest).used:
             releases.remove(digest, ledger)
             ledger.save()
         raise

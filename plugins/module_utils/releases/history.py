@@ -246,7 +246,7 @@ def put(history: History, pair: Release, ledger: Ledger, by: str = "up", run: st
                 switch(home, name, path, ledger)
 
     try:
-        if not releases.was_used(pair.release):
+        if not releases.facts(pair.release).used:
             releases.complete(pair.release, used=True)
         link(new)
         history.begin(pair, by, run)
@@ -288,7 +288,7 @@ def in_use(home: str) -> InUse | None:
     if current is None or not (note := VersionedDirectory(history.home, "release").note(current.release)):
         return None
     checksums = [use.origin["checksum"] for use in history.uses if use.pair in refused]
-    earlier = [] if note.get("named_by_manifest") else [pair.release for pair in (current.pair, *refused)]
+    earlier = [] if note.named_by_manifest else [pair.release for pair in (current.pair, *refused)]
     offer = transfer.offer(history.home) if shutil.disk_usage(home).free < AMPLE else ""
     dotenv = [path.name for path in Path(home, "current").glob(".env")]
     return InUse(
@@ -311,16 +311,15 @@ def releases_in_use(entries: Iterable[Entry]) -> dict[str, InUse]:
 def commands_run(home: str) -> dict[str, list[str]]:
     """{release: the names of the release commands that have run for it on this host}."""
     releases = VersionedDirectory(Path(home), "release")
-    notes = {path.name: releases.note(path.name) or {} for path in releases.root.glob("*")}
-    # Rabbitry 1.1.0 noted only that commands have run.
-    return {digest: note.get("commands", []) for digest, note in notes.items() if note.get("ran")}
+    notes = {path.name: releases.facts(path.name) for path in releases.root.glob("*")}
+    return {digest: [*note.commands] for digest, note in notes.items() if note.ran}
 
 
 def report_of(home: str, release: str) -> object:
     """The report on the application's queues and settings that the test import of a release has stored on
     this host; None without one. `home` is the application's directory.
     """
-    return (VersionedDirectory(Path(home), "release").note(release) or {}).get("report")
+    return VersionedDirectory(Path(home), "release").facts(release).report
 
 
 def refused_pairs(home: str) -> list[dict[str, str]]:

@@ -97,17 +97,17 @@ def application(variables: dict[str, str]) -> InstalledApplication:
         found["limits_dead_letters"] = True
     lib = Path(variables.get("PYTHONPATH", "").partition(":")[0])
     release = Path(target(lib.parent, "current")).name
-    note: Note = (VersionedDirectory(lib.parent, "release").note(release) if release else None) or {}
-    if tried := note.get("tried"):
-        found["module"] = tried[-1][1]
+    note = VersionedDirectory(lib.parent, "release").note(release) if release else None
+    if note and note.tried:
+        found["module"] = note.tried[-1][1]
     if not note:
         with contextlib.suppress(OSError, ValueError, KeyError):
             existing = json.loads((lib.parent / EXISTING).read_text(encoding="utf-8"))
-            found["module"], note = existing["module"], {"report": existing["report"]}
-    if "report" in note:
-        return {**found, "report": note["report"], "queues": note["report"].get("queues", {})}
-    if "queues" in note:
-        return {**found, "queues": note["queues"]}
+            found["module"], note = existing["module"], Note(report=existing["report"])
+    if note and note.report is not None:
+        return {**found, "report": note.report, "queues": note.report.get("queues", {})}
+    if note and note.queues is not None:
+        return {**found, "queues": note.queues}
     with contextlib.suppress(OSError, ValueError, KeyError):
         document = json.loads((lib / "stack_settings.json").read_text(encoding="utf-8"))
         if "RABBITRY_OWN_QUEUES" not in variables:

@@ -42,7 +42,7 @@ def too_open(releases: VersionedDirectory, named: Sequence[str]) -> list[str]:
 
 def public_of(releases: VersionedDirectory, digest: str) -> list[str]:
     """The paths of a complete release that other accounts may read."""
-    return list((releases.note(digest) or {}).get("public", [WHOLE]))
+    return list(releases.facts(digest).public)
 
 
 def served(releases: VersionedDirectory, digest: str) -> tuple[str, ...]:

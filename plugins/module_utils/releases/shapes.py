@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TypedDict
 
@@ -43,30 +45,28 @@ class Writes(TypedDict, total=False):
     domain: str
 
 
-class Note(TypedDict, total=False):
+@dataclass(frozen=True, kw_only=True)
+class Note:
     """The content of `.rabbitry.json`, which marks a release or an environment as complete and records what
-    was done with it. Files of earlier Rabbitry versions lack keys.
+    was done with it. Each default is what holds for a file of an earlier Rabbitry that lacks the key.
     """
 
-    digest: str
-    used: bool
+    used: bool = True
     # Of a release: its last imports, the marks of its commands, and what its import and build have found.
-    tried: list[list[str]]
-    ran: list[str]
-    commands: list[str]
-    built: list[str] | None
-    queues: dict[str, dict[str, Any]]
-    report: dict[str, Any]
-    collected: bool
-    uncollected: bool
-    folders: list[str]
-    domain: str
-    import_seconds: float
-    public: list[str]
-    named_by_manifest: bool
+    tried: Sequence[list[str]] = ()
+    ran: Sequence[str] = ()
+    commands: Sequence[str] = ()
+    built: list[str] | None = None
+    queues: dict[str, dict[str, Any]] | None = None
+    report: dict[str, Any] | None = None
+    collected: bool = False
+    uncollected: bool = False
+    folders: Sequence[str] = ()
+    public: Sequence[str] = (".",)
+    named_by_manifest: bool = False
     # Of an environment.
-    python: str
-    celery_set: str
+    python: str = ""
+    celery_set: str | None = None
 
 
 class ImageRecipe(TypedDict):

@@ -7,15 +7,12 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import Any
 
 from ..host import files, trees
 from ..host.layout import HERE
 from ..records.ledger import Ledger
 from .shapes import Note
-
-if TYPE_CHECKING:
-    from typing import Unpack
 
 NOTE = ".rabbitry.json"
 # The folder in the home with what is needed to undo changes made by hand.
@@ -45,22 +42,25 @@ class VersionedDirectory:
 
     def note(self, digest: str) -> Note | None:
         """The parsed `.rabbitry.json` of a release or an environment; None when it is not complete."""
-        try:
-            note: Note = json.loads((self.path(digest) / NOTE).read_text(encoding="utf-8"))
-        except (OSError, ValueError):
-            return None
-        return note if isinstance(note, dict) else None
+        stored = self._stored(digest)
+        return None if stored is None else Note(**{key: stored[key] for key in stored.keys() & vars(Note())})
 
-    def complete(self, digest: str, /, **facts: Unpack[Note]) -> None:
+    def facts(self, digest: str) -> Note:
+        """The note, or one that knows nothing."""
+        return self.note(digest) or Note()
+
+    def _stored(self, digest: str) -> dict[str, Any] | None:
+        with suppress(OSError, ValueError):
+            stored = json.loads((self.path(digest) / NOTE).read_bytes())
+            return stored if isinstance(stored, dict) else None
+        return None
+
+    def complete(self, digest: str, /, **facts: object) -> None:
         """Flush a release or an environment, then mark it as complete by its note, with `facts` added."""
         if facts.keys() != {"used"}:
             files.flush_filesystems(self.path(digest), self.records(digest))
-        note = {**(self.note(digest) or {}), **facts, "digest": digest}
+        note = {**(self._stored(digest) or {}), **facts, "digest": digest}
         files.write(self.path(digest) / NOTE, (json.dumps(note) + "\n").encode())
-
-    def was_used(self, digest: str) -> bool:
-        """Whether a release or an environment was ever in use; True when that is not recorded."""
-        return bool((self.note(digest) or {}).get("used", True))
 
     def discard(self, digest: str) -> None:
         """Make room for a release or an environment. What cannot go yet gets another name, for `prune`."""
@@ -106,7 +106,7 @@ class VersionedDirectory:
         Returns the removed paths, without those that were never in use.
         """
         notes = sorted(self.root.glob(f"*/{NOTE}"), key=lambda note: note.stat().st_mtime, reverse=True)
-        complete = [name for note in notes if (name := note.parent.name) in used or self.was_used(name)]
+        complete = [name for note in notes if (name := note.parent.name) in used or self.facts(name).used]
         digests = sorted(complete, key=lambda digest: digest not in used)
         for path in self.root.iterdir():
             if path.is_dir() and path.name not in {*digests, *used}:

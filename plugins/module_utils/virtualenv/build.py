@@ -135,14 +135,12 @@ def _with_versions_of(environments: VersionedDirectory, old: str, recipe: Recipe
 
     An application that names no package has the set as it is. Old versions may lack wheels for a new Python.
     """
-    path, note, wanted = environments.path(old), environments.note(old) or {}, kept.series(recipe.lock)
+    path, note, wanted = environments.path(old), environments.facts(old), kept.series(recipe.lock)
     has_packages = recipe.own or recipe.requirements or recipe.install
-    if not has_packages or note.get("python", recipe.version) != recipe.version:
+    if not has_packages or note.python not in ("", recipe.version):
         return recipe
-    # Rabbitry 1.0.0 did not note the set. Its Celery tells, unless the application pins that.
-    had = note.get(
-        "celery_set", wanted if kept.series(recipe.leading) else kept.series(contents.lock_text(path))
-    )
+    if (had := note.celery_set) is None:  # then its Celery tells, unless the application pins that
+        had = wanted if kept.series(recipe.leading) else kept.series(contents.lock_text(path))
     lock = kept.preferred(recipe.lock, path, only_its_own=bool(recipe.own), is_other_set=had != wanted)
     return replace(recipe, lock=lock)
 

@@ -30,7 +30,7 @@ def earlier(environments: VersionedDirectory) -> Earlier | None:
     digest = repair.in_use(environments)
     if not digest:
         return None
-    version = str((environments.note(digest) or {}).get("python", ""))
+    version = environments.facts(digest).python
     with contextlib.suppress(OSError, ValueError, KeyError):
         recorded = json.loads((environments.records(digest) / RECORD).read_bytes())
         return Earlier(recorded["path"], version, recorded["asked"])

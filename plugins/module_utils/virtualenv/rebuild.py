@@ -118,7 +118,7 @@ def _same_versions(environments: VersionedDirectory, digest: str, recipe: Recipe
         )
     if not lock:
         raise DeploymentError("its lock file is missing")
-    version = (environments.note(digest) or {}).get("python", recipe.version)
+    version = environments.facts(digest).python or recipe.version
     python = recipe.python
     if version != recipe.version:
         python = pythons.choose(environments.home, version, pythons.Wish()).path

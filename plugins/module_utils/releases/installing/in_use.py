@@ -67,7 +67,7 @@ def try_in_use(
     releases = VersionedDirectory(home, "release")
     if not (digest := repair.in_use(releases)) or check:
         return {"changed": False}
-    is_tried = conditions(params, target(home, "venv")) in (releases.note(digest) or {}).get("tried", [])
+    is_tried = conditions(params, target(home, "venv")) in releases.facts(digest).tried
     words = trial_words(params["pools"], has_beat=params["beat"], is_before_servers=params["before_servers"])
     try:
         check_programs(params["programs"], home / "venv")

@@ -87,7 +87,7 @@ def trial_run(
         refuse_addresses(params["module"], imported.addresses)
         is_new = target(releases.home, "current") != params["existing"]
         return replace(
-            imported, notes=imported.notes + (_broker_notes(imported, {}) if is_new else [])
+            imported, notes=imported.notes + (_broker_notes(imported, Note()) if is_new else [])
         ), False
     recorded = Manifest.read(releases.records(digest)) or Manifest.of(path)
     old = repair.in_use(releases)
@@ -98,7 +98,8 @@ def trial_run(
     )
     commands = [words_of(command) for command in params["build_commands"]]
     steps = Steps(commands, params["writable"], params["collectstatic"], bool(params["programs"]))
-    build = Build(steps, _place(params, path), folders, try_import, (note or {}).get("built") or [])
+    facts = note or Note(used=False, named_by_manifest=True)
+    build = Build(steps, _place(params, path), folders, try_import, facts.built or [])
     try:
         imported = build.run(is_new=note is None)
         refuse_addresses(params["module"], imported.addresses)
@@ -120,25 +121,22 @@ def trial_run(
         compile_bytecode(path, params)
     if build.has_run:
         repair.outdate_services(releases, digest, ledger)
-    facts: Note = {"used": False, "named_by_manifest": True} if note is None else note
     static = (imported.writes.get("static") or {}).get("root", "")
     public = privacy.public_paths(releases, digest, params["public"], static)
-    build.notes += _broker_notes(imported, note or releases.note(old or digest) or {})
+    build.notes += _broker_notes(imported, note or releases.facts(old or digest))
     releases.complete(
         digest,
-        used=facts.get("used", True),
-        tried=[*facts.get("tried", []), trial][-10:],
+        used=facts.used,
+        tried=[*facts.tried, trial][-10:],
         report=imported.report,
         built=build.done,
         collected=build.collected,
         uncollected=build.uncollected,
-        folders=sorted(
-            {*facts.get("folders", []), *(folder for folder in build.linked if (path / folder).is_dir())}
-        ),
+        folders=sorted({*facts.folders, *(folder for folder in build.linked if (path / folder).is_dir())}),
         domain=imported.writes.get("domain", ""),
         import_seconds=imported.seconds,
         public=public,
-        named_by_manifest=facts.get("named_by_manifest", False),
+        named_by_manifest=facts.named_by_manifest,
     )
     permissions.correct(releases, digest, ids, ledger)
     for earlier in privacy.too_open(releases, params["public"]):
@@ -157,7 +155,7 @@ def trial_run(
 
 def _is_first_own(module: str, in_use: Note | None) -> bool:
     """Whether `module` is the user's own, and follows no release or the sample's, whose note is `in_use`."""
-    return module != SAMPLE_MODULE and (not in_use or SAMPLE_MODULE in (in_use.get("tried") or [[]])[-1])
+    return module != SAMPLE_MODULE and (not in_use or SAMPLE_MODULE in (in_use.tried or [[]])[-1])
 
 
 def _stop_beat_of_sample(releases: VersionedDirectory, module: str, ledger: Ledger) -> None:
@@ -174,8 +172,7 @@ def _stop_beat_of_sample(releases: VersionedDirectory, module: str, ledger: Ledg
 def _broker_notes(imported: Imported, earlier: Note) -> list[dict[str, str]]:
     """A note if the workers get another broker than the project's, unless an `earlier` import had it."""
     before, now = (
-        (report or {}).get("project", {}).get("old_broker")
-        for report in (earlier.get("report"), imported.report)
+        (report or {}).get("project", {}).get("old_broker") for report in (earlier.report, imported.report)
     )
     message = (
         f"the workers do not use the broker {now}: producers outside the stack need the address that `./inv "
@@ -249,22 +246,21 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
         return {**try_in_use(params, check, "./inv deploy"), "path": str(home / old_links[0]), **digests}
     # A release is imported once for each environment and its variables, and each command runs once. An
     # existing directory is always checked, as its files may have changed.
-    trial, trials = conditions(params, new_links[1]), (note or {}).get("tried", [])
-    # Notes that earlier versions wrote lack what the import and the build have found.
+    trial, facts = conditions(params, new_links[1]), note or Note()
+    trials, report = facts.tried, facts.report or {}
     # The note has the report of the last import alone.
-    tried = trials[-1:] == [trial] and all((note or {}).get(key) is not None for key in ("report", "built"))
+    tried = trials[-1:] == [trial] and None not in (facts.report, facts.built)
     # A site needs its static files, and what was in their way may be gone.
-    tried = tried and not (params["programs"] and (note or {}).get("uncollected"))
+    tried = tried and not (params["programs"] and facts.uncollected)
     # So may the reason why an address could not be used.
-    addresses = ((note or {}).get("report") or {}).get("project", {}).get("addresses", ())
+    addresses = report.get("project", {}).get("addresses", ())
     tried = tried and not any(address["error"] for address in addresses)
     # The import tells which static files stay public.
     closes = bool(digest and privacy.too_open(releases, params["public"]))
     tried = tried and not closes
-    executed = (note or {}).get("ran", [])
     commands = [words_of(command) for command in params["commands"]]
     hashes = command_hashes(trial[0], commands)
-    pending = [words for words, checksum in zip(commands, hashes, strict=True) if checksum not in executed]
+    pending = [words for words, checksum in zip(commands, hashes, strict=True) if checksum not in facts.ran]
     if params["existing"] and old_links == new_links:
         pending = []
     result: dict[str, Any] = {
@@ -276,7 +272,7 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
         "path": str(home / new_links[0]),
         "digest": digest,
         "venv": Path(new_links[1]).name,
-        "report": (note or {}).get("report", {}),
+        "report": report,
     }
     if result["changed"]:
         shown = masked([shlex.join(words) for words in pending], secrets_in(params["environment_file"]))
@@ -294,7 +290,7 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
     check_programs(params["programs"], environment_of(params))
     ledger = Ledger(params["owner"])
     if params["data"]:
-        make_missing(Path(params["data"]), (note or {}).get("folders", []), account(params["user"]))
+        make_missing(Path(params["data"]), facts.folders, account(params["user"]))
     if note is not None:
         _record_origin(params, ledger)
     if is_due:
@@ -330,10 +326,10 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
                 place = _place(params, home / new_links[0])
                 if digest:
                     # The build has run it, and it could not write to the sealed release.
-                    is_collected = (releases.note(digest) or {}).get("collected")
+                    is_collected = releases.facts(digest).collected
                     due = [words for words in pending if not (is_collected and is_collectstatic(words))]
                     run_due(releases, digest, due, place, ledger)
-                    ran = list(dict.fromkeys([*executed, *hashes]))
+                    ran = list(dict.fromkeys([*facts.ran, *hashes]))
                     releases.complete(digest, ran=ran, commands=[*map(name_of, commands)])
                 else:
                     run_all(pending, place)

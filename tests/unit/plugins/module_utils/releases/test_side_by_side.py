@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import Note
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
     VersionedDirectory,
     switch,
@@ -43,9 +44,19 @@ def test_a_part_counts_once_its_note_is_there(shelf: VersionedDirectory) -> None
     shelf.path("one").mkdir()
     assert shelf.note("one") is None
     shelf.complete("one", tried=[])
-    assert shelf.note("one") == {"digest": "one", "tried": []}
+    assert shelf.note("one") == Note(tried=[])
     shelf.discard("one")
     assert not shelf.path("one").exists()
+
+
+def test_a_note_has_one_form_whichever_version_wrote_it(shelf: VersionedDirectory) -> None:
+    shelf.path("old").mkdir()
+    (shelf.path("old") / ".rabbitry.json").write_text('{"ran": ["a"], "domain": "shop.example"}')
+    note = shelf.note("old")
+    assert note.used and [*note.public] == ["."] and not note.named_by_manifest and note.report is None
+    shelf.complete("old", used=False)
+    assert shelf.note("old") == Note(ran=["a"], used=False)
+    assert "shop.example" in (shelf.path("old") / ".rabbitry.json").read_text()
 
 
 def test_switch_leads_to_the_new_part_and_is_recorded(
