@@ -71,7 +71,8 @@ options:
     type: bool
     default: true
   wait:
-    description: Whether to wait until the services are ready.
+    description: Whether to wait until the services are ready. It always waits for a working RabbitMQ or Redis
+      that it restarts, to put the earlier files back if that exits.
     type: bool
     default: true
   programs:

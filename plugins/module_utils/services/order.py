@@ -10,8 +10,7 @@ from .description import Service
 
 RABBITMQ, REDIS, SENTINEL, EPMD = "rabbitmq-server", "redis-server", "redis-sentinel", "rabbitry-epmd"
 # By name and not by a key of the description, so that the order holds for the ledgers of every release.
-FLOWER = "stack-flower"
-CLIENTS = ("stack-worker", "stack-program", "stack-beat", FLOWER, "stack-backup")
+CLIENTS = ("stack-worker", "stack-program", "stack-beat", "stack-flower", "stack-backup")
 # It must start also when a server hangs at its start, in order to report that.
 WATCHER = "stack-watch"
 

@@ -1,4 +1,4 @@
-"""Puts a role's files back if RabbitMQ, Redis or Flower ran with them, and exits with the new ones."""
+"""Puts a role's files back if a server worked with them, and exits with the new ones."""
 
 from __future__ import annotations
 
@@ -10,21 +10,21 @@ from pathlib import Path
 
 from ..host import files
 from ..messages.errors import HintedError
-from . import order
 from .converge import Converge
 from .data_dir import DataOptions
-from .readiness import NotStarted
+from .readiness import NotStarted, why_not_ready
 
 RUNS_AGAIN = "it runs again with its earlier configuration"
 
 
 class Earlier:
-    """The services and files of a role before a run changes them."""
+    """A role's working servers and its files, after `look_at_servers` and before the run changes them."""
 
     def __init__(self, run: Converge) -> None:
         self.run = run
-        self.services = [s for s in run.recorded() if order.is_server(s) or s.name.startswith(order.FLOWER)]
-        entries = run.ledger.entries if self.services and not run.check else []
+        running = [one for one in run.recorded() if one.name in run.servers and not run.check]
+        self.servers = {one.name: one for one in running if not why_not_ready(one.ready)}
+        entries = run.ledger.entries if self.servers else []
         # The supervisor's files are written again from the services' descriptions.
         described = {path for entry in entries if entry["kind"] == "service" for path in entry["unit_path"]}
         self.files = [
@@ -34,41 +34,40 @@ class Earlier:
             if (status := files.status(Path(entry["name"]))) and stat.S_ISREG(status.st_mode)
         ]
 
-    def restore(self, programs: Mapping[str, str], data: DataOptions | None) -> bool:
-        """Write the earlier files, and start the services with them; returns whether all are ready."""
-        run = self.run
-        again = Converge(run.control, run.ledger.owner, root=run.ledger.root, records=run.records)
-        again.look_at_servers(data)
+    def was_interrupted(self, name: str) -> bool:
+        """Whether this server worked, and the run has restarted it."""
+        return name in self.servers and name in self.run.outcome.restarted
+
+    @contextmanager
+    def back_after_failure(self, programs: Mapping[str, str], data: DataOptions | None) -> Iterator[None]:
+        """A block that restarts servers. If one exits or cannot start, all go back, and its error says so.
+
+        A server that is only slow goes on starting, and new packages may have converted its data.
+        """
+        faults = self.run.outcome.faults
+        try:
+            yield
+        except NotStarted as error:
+            if self._restore(error.result["service"], programs, data):
+                error.message += f"; {RUNS_AGAIN}"
+            raise
+        for number, fault in enumerate(faults):
+            if fault.has_exited and self._restore(fault.service, programs, data):
+                faults[number] = replace(fault, message=f"{fault.message}; {RUNS_AGAIN}")
+
+    def _restore(self, failed: str, programs: Mapping[str, str], data: DataOptions | None) -> bool:
+        run, servers = self.run, [*self.servers.values()]
+        if not (self.was_interrupted(failed) and run.outcome.paths) or run.outcome.installed:
+            return False
         with suppress(HintedError, OSError):  # the first error is the one to report
+            again = Converge(run.control, run.ledger.owner, root=run.ledger.root, records=run.records)
+            again.look_at_servers(data)
             for entry, content, status in (one for one in self.files if one[0]["name"] in run.outcome.paths):
                 mode = stat.S_IMODE(status.st_mode)
                 files.write(Path(entry["name"]), content, mode, status.st_uid, status.st_gid)
                 again.ledger.forget("absent", entry["name"])
                 again.ledger.record(**entry)
-            again.start(self.services, programs, restart=False, prune=False)
-            again.wait(self.services)
+            again.start(servers, programs, restart=False, prune=False)
+            again.wait(servers)
             return not again.outcome.faults
         return False
-
-
-@contextmanager
-def after_failure(earlier: Earlier, programs: Mapping[str, str], data: DataOptions | None) -> Iterator[None]:
-    """A block that restarts services. If one exits or cannot start, all go back, and its error says so.
-
-    A server that is only slow goes on starting, and new packages may have converted its data.
-    """
-    outcome = earlier.run.outcome
-
-    def is_restored(name: str) -> bool:
-        ran = name in outcome.restarted and any(one.name == name for one in earlier.services)
-        return ran and bool(outcome.paths) and not outcome.installed and earlier.restore(programs, data)
-
-    try:
-        yield
-    except NotStarted as error:
-        if is_restored(error.result["service"]):
-            error.message += f"; {RUNS_AGAIN}"
-        raise
-    for number, fault in enumerate(outcome.faults):
-        if fault.has_exited and is_restored(fault.service):
-            outcome.faults[number] = replace(fault, message=f"{fault.message}; {RUNS_AGAIN}")

@@ -110,11 +110,11 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     if state in ("started", "restarted"):
         if not check:
             _refuse_unknown_accounts(services)
-        with put_back.after_failure(earlier, arguments["programs"], arguments["data"]):
+        with earlier.back_after_failure(arguments["programs"], arguments["data"]):
             with power_cut.mended(run, services, arguments["data"]):
                 run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
-            if arguments["wait"] and not check:
-                run.wait(services)
+            if not check:
+                run.wait([one for one in services if arguments["wait"] or earlier.was_interrupted(one.name)])
     elif state == "present":
         run.describe(services, arguments["programs"], arguments["prune"])
     elif state == "stopped":

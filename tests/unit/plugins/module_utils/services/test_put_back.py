@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.services import put_back, readiness
+from ansible_collections.rabbitry.stack.plugins.module_utils.arguments.spec import defaults
+from ansible_collections.rabbitry.stack.plugins.module_utils.services import put_back, readiness, request
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.control import SupervisorError
 
 from tests.unit.shared.hosts.service_machine import ME, machine
@@ -41,7 +42,7 @@ def up(machine, content, name=REDIS, installed=(), mode="0640", **change):
     earlier = put_back.Earlier(run)
     run.outcome.installed += installed
     run.place({**NOTHING, "files": [{"path": str(machine.config), "content": content, "mode": mode, **ME}]})
-    with put_back.after_failure(earlier, {}, None):
+    with earlier.back_after_failure({}, None):
         run.start([service], {}, restart=False, prune=True)
         run.wait([service])
     return run.outcome
@@ -53,7 +54,7 @@ def state_of(machine):
     return [(path.read_text(), path.stat().st_mode) for path in paths], machine.converge().ledger.entries
 
 
-@pytest.mark.parametrize("name", [REDIS, "rabbitmq-server", "redis-sentinel", "stack-flower-shop"])
+@pytest.mark.parametrize("name", [REDIS, "rabbitmq-server", "redis-sentinel"])
 def test_a_service_that_exits_runs_again_as_it_was(host, name):
     up(host, "one", name)
     before = state_of(host)
@@ -72,18 +73,34 @@ def test_so_does_one_that_the_supervisor_refuses(host):
     assert host.hand.known[REDIS].running and state_of(host) == before
 
 
+def test_the_module_waits_for_a_restarted_server_although_the_playbook_waits_later(host, monkeypatch):
+    monkeypatch.setattr(request, "Converge", lambda *_: host.converge())
+
+    def module(content):
+        place = {**NOTHING, "files": [{"path": str(host.config), "content": content, "mode": "0640", **ME}]}
+        services = [{"name": REDIS, "command": ["/bin/x"], "user": ME["user"], "watch": [str(host.config)]}]
+        given = {"owner": "test", "services": services, "place": place, "programs": {}, "wait": False}
+        return request._apply_description(defaults(request.ARGUMENTS) | given, host.hand, False).outcome
+
+    assert not module("wrong").faults  # a first start goes on beside the other steps
+    module("one")
+    assert module("wrong").faults[0].message.endswith(put_back.RUNS_AGAIN)
+
+
 def test_a_change_that_works_stays(host):
     up(host, "one")
     assert not up(host, "two").faults and host.config.read_text() == "two"
 
 
-@pytest.mark.parametrize("case", ["first start", "was stopped", "new packages", "a worker"])
-def test_nothing_is_put_back_for(host, case):
+@pytest.mark.parametrize("case", ["first start", "was stopped", "did not answer", "new packages", "a worker"])
+def test_nothing_is_put_back_for(host, monkeypatch, case):
     name = "stack-worker-default" if case == "a worker" else REDIS
     if case != "first start":
         up(host, "one", name)
     if case == "was stopped":
         host.hand.stop([host.service(name)])
+    if case == "did not answer":
+        monkeypatch.setattr(put_back, "why_not_ready", lambda _: "nothing answers")
     (fault,) = up(host, "wrong", name, installed=["redis"] * (case == "new packages")).faults
     assert put_back.RUNS_AGAIN not in fault.message and host.config.read_text() == "wrong"
 
