@@ -20,12 +20,12 @@ from ..facts.failure.own_error import last_start
 from ..messages.errors import Fault
 from ..messages.masking import masked
 from ..network import tls
+from ..network.lazy_https import LazyHTTPSHandler
 from ..waiting import wait_while
 from . import deadlines, site
 from .control import Control, State, SupervisorError, size_of
 from .description import Ready, Service
 from .environment_file import secrets_in
-from .lazy_https import LazyHTTPSHandler
 from .site import SECONDS, UNIX
 from .supervisor import log_of
 from .supervisord import UnixConnection

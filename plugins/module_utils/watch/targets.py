@@ -16,7 +16,7 @@ from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
 from ..host import programs
-from ..services.lazy_https import LazyHTTPSHandler
+from ..network.lazy_https import LazyHTTPSHandler
 from .message import Message, NotSent
 
 # Seconds for one try.
