@@ -40,7 +40,7 @@ class Steps:
     """The steps, in their order; each class below takes them from one release.
 
     `restarted` is what the first `up` of today's code restarts, each service with a reason that its user
-    accepts. RabbitMQ and Redis never belong there: their clients would notice.
+    accepts. A server belongs there only with an upgrade step in the changelog: its clients notice.
     """
 
     commit: ClassVar[str]
@@ -103,7 +103,10 @@ CLIENTS = ("stack-worker-math", "stack-beat", "stack-flower")
 
 class TestFormat1(Steps):
     commit = RELEASES[0]
-    restarted = dict.fromkeys(CLIENTS, "its environment, which it reads at its start, names the queues now")
+    restarted: ClassVar[dict[str, str]] = {
+        **dict.fromkeys(CLIENTS, "its environment, which it reads at its start, names the queues now"),
+        "rabbitmq-server": "its ports are guarded now, which ends the anonymous login",
+    }
 
 
 @pytest.mark.long
