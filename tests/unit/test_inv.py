@@ -161,6 +161,16 @@ def test_developers_tools_come_on_top_when_asked_for(checkout: Checkout) -> None
     assert checkout.noted() == []
 
 
+def test_developers_tools_stay_when_a_lock_changes(checkout: Checkout) -> None:
+    checkout.run("lint")
+    with (checkout.root / ".config/requirements-run.txt").open("a") as lock:
+        lock.write("# new\n")
+    checkout.run("render")
+    assert "-r .config/requirements-dev.txt" in checkout.noted()[-1]
+    checkout.run("lint")
+    assert checkout.noted() == []
+
+
 @pytest.mark.parametrize("change", ["lock", "place", "script"])
 def test_what_the_environment_was_made_from_is_remembered(
     checkout: Checkout, change: str, tmp_path: Path
