@@ -6,6 +6,7 @@ import getpass
 import io
 import json
 import os
+import re
 import shutil
 import sys
 import time
@@ -27,7 +28,7 @@ from rabbitry.phase import Phase as Phase
 Clock = Callable[[], float]
 
 MARKS = {"x": "red", "?": "yellow", "+": "green", "=": "dim", "-": "dim"}
-# The width of the output where there is no terminal, and the greatest on one.
+# The width of tables and pages where there is no terminal.
 COLUMNS = 120
 # The keys of JSON documents whose values may have a command of ours; other values may be users' data.
 WITH_COMMANDS = ("hint", "command", "message")
@@ -35,6 +36,8 @@ WITH_COMMANDS = ("hint", "command", "message")
 # What completes the commands in a text, and what takes a moving display off the screen.
 _complete: Callable[[str], str] | None = None
 _displays: list[Callable[[], None]] = []
+# What is told a question when it is asked, and "" when it has its answer.
+question_listeners: list[Callable[[str], None]] = []
 
 
 def is_terminal(stream: TextIO) -> bool:
@@ -47,20 +50,30 @@ def paint(text: str, colour: str, stream: TextIO | None = None) -> str:
     return terminal_text.coloured(text, colour) if is_terminal(stream or sys.stdout) else text
 
 
-def width() -> int:
+def width(stream: TextIO | None = None) -> int:
     """The columns that a line may have."""
-    return min(shutil.get_terminal_size().columns, COLUMNS) if sys.stdout.isatty() else COLUMNS
+    return shutil.get_terminal_size().columns if (stream or sys.stdout).isatty() else COLUMNS
 
 
-def wrapped(text: str, margin: int = 0) -> str:
-    """`text` with its commands completed, and its lines broken `margin` columns before the `width`."""
+def wrapped(text: str, margin: int = 0, stream: TextIO | None = None) -> str:
+    """`text` with its commands completed, and its lines broken `margin` columns before a terminal's edge.
+
+    In a pipe each sentence stays one line, for `grep`.
+    """
+    most = width(stream) - margin if (stream or sys.stdout).isatty() else sys.maxsize
     lines = completed(text).split("\n")
-    return "\n".join(part for text in lines for part in terminal_text.wrapped(text, width() - margin))
+    return "\n".join(part for text in lines for part in terminal_text.wrapped(text, most))
+
+
+def whole(text: str) -> str:
+    """`text` marked so that `wrapped` breaks none of its lines but the remarks: it is there to be pasted."""
+    mark = terminal_text.WHOLE if sys.stdout.isatty() or sys.stderr.isatty() else ""
+    return re.sub(rf"(?m)^(?! *{hints.MARK})", mark, text)
 
 
 def sentence_or_command(text: str, margin: int = 0) -> str:
     """A sentence `wrapped`; or a command with a remark, which stays whole and has the remark below it."""
-    return wrapped(text, margin) if (shown := hints.printed(text, 2)) == text else completed(shown)
+    return wrapped(text if (shown := hints.printed(text, 2)) == text else whole(shown), margin)
 
 
 def plain(text: str) -> str:
@@ -89,8 +102,8 @@ def spare_terminal() -> None:
 
 
 def line(text: str = "") -> None:
-    """Print one line of a command's answer to standard output."""
-    foreign(completed(text))
+    """Print one line of a command's answer to standard output, `wrapped`."""
+    foreign(wrapped(text))
 
 
 def foreign(text: str) -> None:
@@ -113,7 +126,7 @@ def _with_completed_commands(value: object, key: object = None) -> object:
 
 def note(text: str, end: str = "\n") -> None:
     """Print a text to standard error, so that standard output has only the answer and can be piped."""
-    print(terminal_text.printable(completed(text)), end=end, file=sys.stderr, flush=True)
+    print(terminal_text.printable(wrapped(text, stream=sys.stderr)), end=end, file=sys.stderr, flush=True)
 
 
 def failure(error: HintedError) -> None:
@@ -132,14 +145,7 @@ def warnings(notes: Iterable[Fault]) -> None:
     for each in notes:
         unprinted.drop(each)
         message, _, mend = (each.message, "", each.hint) if each.hint else each.message.partition("\nhint: ")
-        finding(Fault(message, mend, each.log), "warning" if mend else "note")
-
-
-def finding(fault: Fault, kind: str) -> None:
-    """Print a `block` with its message wrapped; in a pipe one with a hint stays one line, for `grep`."""
-    if sys.stderr.isatty() or not fault.hint:
-        fault = replace(fault, message=wrapped(fault.message, len(f"{kind}: ")))
-    note("\n" + block(fault, kind))
+        note("\n" + block(Fault(message, mend, each.log), "warning" if mend else "note"))
 
 
 def block(fault: Fault, kind: str = "error", gap: str = "\n\n") -> str:
@@ -156,13 +162,13 @@ def block(fault: Fault, kind: str = "error", gap: str = "\n\n") -> str:
 def hint(text: str, margin: str = "", stream: TextIO | None = None) -> str:
     """A hint as the lines of a screen, each after `margin`: `hint:` and the command, and its remark below."""
     lines = f"{paint('hint:', 'yellow', stream)} {hints.printed(text, len('hint: '))}".split("\n")
-    return "\n".join(margin + one for one in lines)
+    return whole("\n".join(margin + one for one in lines))
 
 
 def table(rows: Sequence[Sequence[str]], head: Sequence[str] = ()) -> None:
     """Print rows of cells in aligned columns, below an optional head."""
     for index, text in enumerate(aligned([head, *rows] if head else rows)):
-        line(paint(text, "bold") if head and not index else text)
+        foreign(paint(text, "bold") if head and not index else text)
 
 
 def aligned(rows: Sequence[Sequence[str]]) -> list[str]:
@@ -184,9 +190,9 @@ def confirm(question: str) -> bool:
 
 def ask(question: str) -> str:
     """Ask for a line on the terminal."""
-    _clear_display()
-    note(question, end="")
-    return sys.stdin.readline().strip()
+    with _asking(question):
+        note(question, end="")
+        return sys.stdin.readline().strip()
 
 
 def has_keyboard() -> bool:
@@ -200,17 +206,23 @@ def has_keyboard() -> bool:
 
 def ask_secret(question: str) -> str:
     """Ask for a password on the terminal, without echo; Ctrl-D gives up as Ctrl-C does."""
-    _clear_display()
     try:
-        return getpass.getpass(question)
+        with _asking(question):
+            return getpass.getpass(question)
     except EOFError:
         raise KeyboardInterrupt from None
 
 
-def _clear_display() -> None:
-    """Stop the animation, which would overwrite a question; the next event starts it again."""
+@contextmanager
+def _asking(question: str) -> Iterator[None]:
+    """Stop the animation, which would overwrite a question, and tell the `question_listeners`."""
     for stop in _displays:
         stop()
+    for tell in question_listeners:
+        tell(question)
+    yield
+    for tell in question_listeners:
+        tell("")
 
 
 def changes(results: Iterable[Result]) -> None:
@@ -317,7 +329,7 @@ class Progress:
             phase.failure = "aborted" if self.leaves_failure_to_error else phase.failure
             note(paint(str(phase), MARKS[phase.mark], sys.stderr))
         for text in self._remarks[self._printed :]:
-            note(wrapped(f"  {terminal_text.one_line(text)}"))
+            note(f"  {terminal_text.one_line(text)}")
         self._printed = len(self._remarks)
 
 

@@ -7,11 +7,16 @@ from __future__ import annotations
 
 import re
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.hints import MARK
+
 COLOURS = {"red": "31", "green": "32", "yellow": "33", "bold": "1", "dim": "2"}
 COLOURS |= {"blue": "34", "magenta": "35", "cyan": "36"}
 # Until a text is printed, our colours are noncharacters, which Unicode reserves for a program's own use.
 MARKERS = {name: chr(0xFDD0 + number) for number, name in enumerate((*COLOURS, "end"))}
+# Another one stands before a command, from where a line is not broken.
+WHOLE = chr(0xFDEF)
 SEQUENCES = {ord(marker): f"\033[{COLOURS.get(name, '0')}m" for name, marker in MARKERS.items()}
+SEQUENCES[ord(WHOLE)] = ""
 # By ECMA-48: control sequences, control strings (as for a window's title), other escape sequences, and single
 # control characters except tab and newline. Then those of Unicode that reverse the text after them.
 CONTROLS = re.compile(
@@ -22,9 +27,9 @@ CONTROLS = re.compile(
     r"|[\u202a-\u202e\u2066-\u2069]"
 )
 # The first words of a command of ours.
-PROGRAM = r"(?:\./inv|\b(?:uv run )?(?:rabbitry|invoke|inv)|\beval)"
-# A word with the blanks before it. What stands in backticks is one word, and so is a command of ours.
-WORD = re.compile(rf" *(?:`[^`]*`|{PROGRAM} [^;`]*|[^ ])+")
+PROGRAM = r"(?<![\w./-])(?:\./inv|(?:uv run )?(?:rabbitry|invoke|inv)|eval)"
+# A word with the blanks before it. What stands in backticks is one word, and so is a command.
+WORD = re.compile(rf" *(?:{WHOLE}.*|`[^`]*`|{PROGRAM} [^;`]*|[^ ])+(?: +$)?")
 
 
 def coloured(text: str, colour: str) -> str:
@@ -47,20 +52,24 @@ def columns(line: str) -> int:
     return sum(ord(character) not in SEQUENCES for character in line)
 
 
-def wrapped(line: str, width: int) -> list[str]:
-    """A line broken at `width`, with the further parts indented; no word is cut.
+def wrapped(line: str, width: int, further: str | None = None) -> list[str]:
+    """A line broken between words, so that its parts have at most `width` columns; a command stays whole.
 
-    It breaks after a clause if that fills half a line, so that `grep` still finds most phrases.
+    The parts after the first begin with `further`. By default they are indented below the first, and those
+    of a hint's remark get its mark.
     """
-    lines: list[list[str]] = [[]]
-    for word in WORD.findall(line):
-        words = lines[-1]
-        words.append(word)
-        if words[1:] and len("".join(words)) > width:
-            starts = (at for at in range(1, len(words)) if words[at - 1].endswith((",", ";", ":", ".")))
-            at = max((at for at in starts if len("".join(words[at:])) < width / 2), default=len(words) - 1)
-            lines[-1:] = [words[:at], [f"  {words[at].lstrip()}", *words[at + 1 :]]]
-    return ["".join(words) for words in lines]
+    if columns(line) <= width:
+        return [line]
+    if further is None:
+        text = line.lstrip(" ")
+        further = line.removesuffix(text) + (f"{MARK} " if text.startswith(MARK) else "  ")
+    parts = WORD.findall(line)[:1]
+    for word in WORD.findall(line)[1:]:
+        if columns(parts[-1] + word) > width and parts[-1].strip() != MARK:
+            parts.append(further + word.lstrip(" "))
+        else:
+            parts[-1] += word
+    return parts
 
 
 def printable(text: str) -> str:

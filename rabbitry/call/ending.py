@@ -80,7 +80,7 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
         if outcome.value is None:
             report.note(f"`{sent.task}` has succeeded, and returns no value")
     elif outcome.traceback:
-        report.note(outcome.traceback.rstrip() + "\n")
+        report.note(report.whole(outcome.traceback.rstrip() + "\n"))
     if fault:
         raise StackError.of([fault], NOT_ENDED)
     if outcome.is_cut:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import difflib
-import textwrap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -12,6 +11,7 @@ from invoke.parser.argument import Argument
 from rabbitry.cli.completion import NAME
 from rabbitry.errors import StackError, listed
 from rabbitry.installation import PRODUCT
+from rabbitry.terminal_text import wrapped
 
 WIDTH = 80
 # {the package of some commands: their purpose}, in the order of the help.
@@ -71,7 +71,7 @@ def of_command(name: str, text: str, options: Sequence[Argument], bare: str = ""
     word = WORDS.get(bare, bare.upper())
     usage = f"Usage: {NAME} {name}{f' [{word}]' if bare else ''}{' [OPTIONS]' if options else ''}"
     paragraphs = [
-        part if part.startswith(" ") else textwrap.fill(part, WIDTH, break_on_hyphens=False)
+        part if part.startswith(" ") else "\n".join(wrapped(part.replace("\n", " "), WIDTH, ""))
         for part in text.strip().split("\n\n")
     ]
     # A command's own options come before those that most commands have.
@@ -96,6 +96,4 @@ def _written(option: Argument) -> str:
 def _rows(rows: Iterable[tuple[str, str]], indent: int) -> Iterator[str]:
     for name, text in rows:
         first = f"  {name:<{indent}}  "
-        yield textwrap.fill(
-            text, WIDTH, initial_indent=first, subsequent_indent=" " * len(first), break_on_hyphens=False
-        )
+        yield from wrapped(first + text, WIDTH, " " * len(first))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
@@ -10,24 +9,12 @@ from markdown_it import MarkdownIt
 from markdown_it.tree import SyntaxTreeNode as Node
 
 from rabbitry import report
+from rabbitry.terminal_text import wrapped
 
-# A line is never broken inside backticks, so that a command can be pasted.
-WORD = re.compile(r"(?:`[^`]*`|\S)+")
 # Longer lines of prose are hard to read.
 WIDEST = 100
 # The elements that say nothing in a terminal: comments for `./inv render`, pictures and rules.
 LEFT_OUT = ("html_block", "image", "hr")
-
-
-def wrapped(text: str, width: int, first: str = "", further: str = "") -> list[str]:
-    """`text` as lines of at most `width` columns, after the margins `first` and `further`."""
-    lines: list[str] = []
-    for word in WORD.findall(text):
-        if lines and len(lines[-1]) + 1 + len(word) <= width:
-            lines[-1] += f" {word}"
-        else:
-            lines.append((further if lines else first) + word)
-    return lines
 
 
 def width() -> int:
@@ -55,7 +42,7 @@ class _Page:
     def block(self, node: Node, width: int) -> list[str]:
         match node.type:
             case "heading":
-                lines = wrapped(self.words(node), width)
+                lines = wrapped(self.words(node), width, "")
                 rule = ("=" if node.tag == "h1" else "-") * max(map(len, lines))
                 return [*(report.paint(line, "bold") for line in lines), report.paint(rule, "dim")]
             case "fence" | "code_block":
@@ -66,7 +53,7 @@ class _Page:
                 rows = [row for part in node.children for row in part.children]
                 return _table([[self.words(cell) for cell in row.children] for row in rows], width)
             case _:
-                return wrapped(self.words(node), width)
+                return wrapped(words, width, "") if (words := self.words(node).strip()) else []
 
     def items(self, node: Node, width: int) -> list[str]:
         lines = []
@@ -95,10 +82,10 @@ def _table(rows: Sequence[Sequence[str]], width: int) -> list[str]:
     if sum(widths) + 2 * (len(widths) - 1) <= width:
         top, *lines = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in rows)
         return [report.paint(top, "bold"), *lines] if top else lines
-    lines = [report.paint(line, "dim") for line in wrapped(head[0].strip() and f"{head[0]}:", width)]
+    lines = [report.paint(f"{head[0]}:", "dim")] if head[0].strip() else []
     for first, *others in body:
-        lines += [report.paint(line, "bold") for line in wrapped(first, width)]
+        lines += [report.paint(line, "bold") for line in wrapped(first, width, "")]
         for name, cell in zip(head[1:], others, strict=True):
             if cell.strip():
-                lines += wrapped(f"{name}: {cell}" if name.strip() else cell, width, "    ", "      ")
+                lines += wrapped(f"    {name}: {cell}" if name.strip() else f"    {cell}", width)
     return lines

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.cli import help_text, page_text
 from rabbitry.doctor import pages
 from rabbitry.installation import PRODUCT
@@ -86,10 +86,10 @@ def _hits(name: str, text: str, words: Sequence[re.Pattern[str]], phrase: re.Pat
 def _excerpt(line: str, patterns: Sequence[re.Pattern[str]]) -> str:
     """The whole words around the first of the `patterns` that `line` has."""
     at = next((found.start() for pattern in patterns if (found := pattern.search(line))), 0)
-    words = list(page_text.WORD.finditer(line))
+    words = list(terminal_text.WORD.finditer(line))
     near = [word for word in words if word.end() > at - BEFORE and word.start() < at + AFTER]
     before, after = "" if near[:1] == words[:1] else "… ", "" if near[-1:] == words[-1:] else " …"
-    return before + " ".join(word[0] for word in near) + after
+    return before + "".join(word[0] for word in near).strip() + after
 
 
 def command_for(page: str) -> str:
@@ -102,8 +102,8 @@ def print_hits(hits: Sequence[Hit]) -> None:
     width = page_text.width()
     blocks = [
         [
-            *(report.paint(line, "bold") for line in page_text.wrapped(hit.place, width)),
-            *page_text.wrapped(hit.line, width, "  ", "  "),
+            *(report.paint(line, "bold") for line in terminal_text.wrapped(hit.place, width, "")),
+            *terminal_text.wrapped(f"  {hit.line}", width, "  "),
             "  " + report.paint(command_for(hit.page), "cyan"),
         ]
         for hit in hits[:MOST_PAGES]

@@ -45,7 +45,7 @@ def lint(all: bool = False) -> int:
         seconds = time.monotonic() - began
         if answer.code:
             failed.append(name)
-            report.line("\n".join(answer.lines))
+            report.foreign("\n".join(answer.lines))
         mark = report.paint("x", "red") if answer.code else report.paint("+", "green")
         report.line(f"{mark} {name:<13} {seconds:5.1f} s")
     if failed:

@@ -124,7 +124,7 @@ def molecule(role: str = "", scenario: str = "", platform: str = "", keep: bool 
         return code
     outcomes = []
     for run in runs:
-        report.note(str(run))
+        report.note(report.whole(str(run)))
         outcomes.append(execute(run, keep=keep, tell=report.note))
         if outcomes[-1].failed:
             report.failure(StackError.of([outcomes[-1].fault]))

@@ -9,16 +9,13 @@ from itertools import dropwhile
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.record_format import label_of
 
-from rabbitry import report, terminal_text
+from rabbitry import report
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import releases
 from rabbitry.hosts.releases import Deployment, ReleaseHistory
 from rabbitry.hosts.way_back import WayBack
 from rabbitry.messages import trial
 from rabbitry.stack import absent
-
-# The columns that an error puts before each line of its log.
-INDENT = 2
 
 
 def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) -> list[Fault]:
@@ -54,13 +51,10 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
     if not tried:
         return [*causes, *left]
     cause = causes[0]
-    sentence = _wrapped([cause.message], len("error: "))
-    details = _describe(causes, verbose=verbose)[len(_wrapped([cause.message])) :]
-    outcome = [*_wrapped([_verdict(tried, before)]), *_describe(left, verbose=verbose)]
+    details = _describe(causes, verbose=verbose)[len(cause.message.splitlines()) :]
+    outcome = [_verdict(tried, before), *_describe(left, verbose=verbose)]
     lines = dropwhile(lambda line: not line, [*details, "", *outcome])
-    return [
-        Fault("\n".join(sentence), next((one.hint for one in tasks if one.hint), cause.hint), tuple(lines))
-    ]
+    return [Fault(cause.message, next((one.hint for one in tasks if one.hint), cause.hint), tuple(lines))]
 
 
 def _once(faults: Iterable[Fault]) -> list[Fault]:
@@ -80,16 +74,9 @@ def _describe(faults: Sequence[Fault], *, verbose: bool) -> list[str]:
     """The faults as lines of one error, each with its log unless another has the same."""
     lines, logs = list[str](), set[tuple[str, ...]]()
     for fault in faults:
-        lines += _wrapped([fault.message])
+        lines += fault.message.splitlines()
         if fault.log and fault.log not in logs:
             lines += ["", *(f"  {line}" for line in fault.log)]
         lines += report.hint(fault.hint, "  ", sys.stderr).split("\n") if verbose and fault.hint else []
         logs.add(fault.log)
     return lines
-
-
-def _wrapped(sentences: Iterable[str], margin: int = INDENT) -> list[str]:
-    """The sentences as lines of a terminal; in a pipe each stays one line, for `grep`."""
-    width = report.width() - margin if sys.stderr.isatty() else sys.maxsize
-    lines = (line for sentence in sentences for line in sentence.splitlines())
-    return [part for line in lines for part in terminal_text.wrapped(line, width)]

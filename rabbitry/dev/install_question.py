@@ -97,7 +97,8 @@ class Question:
             if (command := start_command(place.address, self.folder))
         }
         for name, command in starts.items():
-            report.note(f"You have a {name} that does not run. To use it, answer no and type:\n  {command}\n")
+            report.note(f"You have a {name} that does not run. To use it, answer no and type:")
+            report.note(report.whole(f"  {command}\n"))
         is_contained = inventory.is_in_containers(replace(environment, on=self.on))
         report.note("\n".join([f"{first} {_installs(kinds, is_contained=is_contained)}", *more]))
         if self.is_agreed or report.confirm("Install them?" if kinds[1:] else "Install it?"):

@@ -40,12 +40,15 @@ class Log:
 
     def say(self, text: str) -> None:
         """Print a message of `dev` itself."""
-        margin = max(map(len, self._colours)) + len(" | ")
-        self.write(OWN, report.sentence_or_command(text, margin))
+        self.write(OWN, report.sentence_or_command(text, self._margin))
+
+    @property
+    def _margin(self) -> int:
+        return max(map(len, self._colours)) + len(" | ")
 
     def failure(self, error: StackError, kind: str = "error") -> None:
         for fault in error.faults:
-            self.write(OWN, report.completed(report.block(fault, kind, gap="\n")))
+            self.write(OWN, report.wrapped(report.block(fault, kind, gap="\n"), self._margin))
 
     def hold(self, is_held: bool) -> None:
         """With `is_held`, buffer all output from now on; without it, print the buffer and go on printing."""

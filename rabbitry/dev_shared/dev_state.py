@@ -5,12 +5,13 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass, field
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Literal
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 
+from rabbitry import report
 from rabbitry.dev_shared import dev_lock
 from rabbitry.errors import Fault
 from rabbitry.stack.environment import Environment
@@ -39,6 +40,8 @@ class DevState:
     """The URL of each web server that has begun to listen, by its process."""
     needed: Sequence[str] = ()
     """Those of `ended` that are about beat or a web server."""
+    question: str = ""
+    """What `dev` has asked in its terminal, while it waits for the answer."""
 
     def save(self, environment: Environment, app: str) -> None:
         files.write(_path(environment, app), json.dumps(asdict(self)).encode(), 0o600)
@@ -49,8 +52,17 @@ def preparing(environment: Environment, app: str) -> Iterator[None]:
     """A block from the start of `dev` on, in which `call` waits. StackError beside another `dev`."""
     dev_lock.refuse_running(environment, app)
     DevState("preparing").save(environment, app)
-    with dev_lock.held(environment, app):
-        yield
+
+    def tell(question: str) -> None:
+        if state := read(environment, app):
+            replace(state, question=question).save(environment, app)
+
+    report.question_listeners.append(tell)
+    try:
+        with dev_lock.held(environment, app):
+            yield
+    finally:
+        report.question_listeners.remove(tell)
 
 
 def read(environment: Environment, app: str) -> DevState | None:

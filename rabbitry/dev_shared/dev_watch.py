@@ -26,7 +26,9 @@ class DevWatch:
         """Wait while `dev` prepares its processes, and return its state then; None if it does not run."""
         began = time.monotonic()
         while (state := dev_state.read(self._environment, self._app)) and state.phase == "preparing":
-            if time.monotonic() > began + SILENT:
+            if state.question:
+                self._say(f"`dev` waits for your answer in its terminal: {state.question.strip()}")
+            elif time.monotonic() > began + SILENT:
                 self._say("waiting for `dev`, which prepares the processes for the latest code")
             time.sleep(PAUSE)
         return state

@@ -181,7 +181,7 @@ def _ask(environment: FoundEnvironment, places: Mapping[str, Place], broker: Own
     of_broker, *others = report.aligned(rows)
     lines = [
         f"`{environment.app()}` can use servers that run on this machine:",
-        report.wrapped(f"{of_broker}  {tasks} in {some_names(queues, 2)}"),
+        f"{of_broker}  {tasks} in {some_names(queues, 2)}",
         *others,
         "Nothing is installed or changed there, but the workers take the tasks that wait.",
         "A port of this machine may be a tunnel to production.",

@@ -60,7 +60,7 @@ def print_judged(tasks: Mapping[str, Judged], app_option: str) -> None:
     if unseen := sorted(tasks.keys() - {*seen}, key=lambda task: (-tasks[task]["change"], task)):
         names = (f"`{task}` (changed)" if tasks[task]["change"] else f"`{task}`" for task in unseen)
         words = [unseen[0], *(f"{name}={name.upper()}" for name in tasks[unseen[0]]["required"])]
-        report.line("\n" + report.wrapped(f"not judged, because they did not run: {some(names, MOST_NAMES)}"))
+        report.line(f"\nnot judged, because they did not run: {some(names, MOST_NAMES)}")
         report.line(f"try    ./inv call {shlex.join(words)}{app_option}")
 
 

@@ -65,9 +65,11 @@ class CheckResult:
     """A note on a check that passed, such as that the workers are slow."""
     title: str = ""
     """The sentence that is printed; `name` is for `--json` and never changes."""
+    group: str = ""
+    """The heading below which it is printed."""
 
     def as_dict(self) -> dict[str, Any]:
         """The result for `--json`, with rounded seconds and without title and traceback."""
         document = {JSON_KEYS.get(key, key): value for key, value in asdict(self).items()}
-        del document["details"], document["title"]
+        del document["details"], document["title"], document["group"]
         return document | {"seconds": round(self.seconds, 3)}

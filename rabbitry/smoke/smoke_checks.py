@@ -23,6 +23,9 @@ from rabbitry.stack.model import Stack
 TESTS = Path(__file__).with_name("checks")
 # Seconds for all checks of the first application, and of each further one.
 FIRST_APP, FURTHER_APP = 45.0, 25.0
+# {a file of checks: their heading}; the other files are about the workers.
+GROUPS = {"encryption": "TLS", "broker": "Broker", "redis": "Redis", "failover": "Redis"}
+GROUPS |= {"flower": "Flower", "beat": "Beat"}
 
 
 def smoke(
@@ -169,6 +172,7 @@ class _Listener:
             CheckResult(
                 name=name_of(report.nodeid),
                 title=f"{title}: {properties['example']}" if "example" in properties else title,
+                group=GROUPS.get(Path(report.fspath).stem.removeprefix("test_"), "Workers"),
                 passed=report.passed,
                 seconds=report.duration,
                 tried=bool(properties.get("tried", True)),

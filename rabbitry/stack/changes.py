@@ -89,7 +89,7 @@ def _sentences(app: App, changes: Sequence[Change]) -> None:
     else:
         number = counted(len({change.setting for change in changes}), "setting")
         heading = f"The stack changes {number} of `{shown_name(app)}` from now on: ./inv describe"
-    report.line(report.wrapped("\n  ".join([f"\n{heading}", *effects])))
+    report.line("\n  ".join([f"\n{heading}", *effects]))
 
 
 def _effects(changes: Sequence[Change]) -> Iterator[str]:
@@ -105,7 +105,7 @@ def _effects(changes: Sequence[Change]) -> Iterator[str]:
 def _table(app: App, changes: Sequence[Change]) -> None:
     """Print these changes with their values and reasons."""
     scope = "; all else is as under plain Celery" if len(changes) == len(app.changes) else " from now on"
-    report.line(report.wrapped(f"\nWhat the stack changes for `{shown_name(app)}`{scope}:"))
+    report.line(f"\nWhat the stack changes for `{shown_name(app)}`{scope}:")
     report.line("\n".join(Table("", HEADINGS, [*map(_row, changes)]).painted(report.width())))
 
 

@@ -127,15 +127,12 @@ class Screen:
         for at, ((log, hint), messages) in enumerate(groups.items()):
             # The first finding stays whole. A cause is in the first line, and the facts are in the last ones.
             kept = log if len(log) <= most or not at else _ends(log, most)
-            # In a pipe a message stays one line, for `grep`.
-            *others, last = (
-                report.wrapped(one, len("error: ")) if sys.stderr.isatty() else one for one in messages
-            )
+            *others, last = messages
             blocks = [Fault(one, "") for one in others]
             blocks.append(Fault(last, hint, tuple(map(terminal_text.one_line, kept))))
             yield ""
             for block in blocks:
-                yield from report.completed(report.block(block, gap="\n")).split("\n")
+                yield from report.wrapped(report.block(block, gap="\n"), stream=sys.stderr).split("\n")
 
     @cached_property
     def _sections(self) -> list[tuple[str, list[tuple[Table, str]]]]:

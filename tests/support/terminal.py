@@ -22,6 +22,8 @@ PASSWORD = "open sesame"
 ASKS_PASSWORD = re.compile(rb"(password (of|for) \w+( on [\w., -]+)?|\] Password|BECOME password): $")
 ASKS = re.compile(rb"\[y/N\] $")
 GATHERING = 0.2
+# So wide that no sentence for which a test looks is wrapped.
+COLUMNS = 1000
 PROMPT = re.compile(rb"<ended (\d+)>$")
 
 # Runs a command on a terminal and answers what it asks: `prompt`, answers as JSON, command.
@@ -30,7 +32,7 @@ import json, os, pty, sys
 prompt, answers, command = sys.argv[1].encode(), json.loads(sys.argv[2]), sys.argv[3:]
 pid, terminal = pty.fork()
 if pid == 0:
-    os.execvp(command[0], command)
+    os.execvpe(command[0], command, {"COLUMNS": "1000", **os.environ})
 heard = b""
 while True:
     try:
@@ -103,7 +105,7 @@ class Shell:
     @contextmanager
     def of(cls, host: Host, user: str) -> Iterator[Shell]:
         ours, theirs = pty.openpty()
-        termios.tcsetwinsize(ours, (50, 120))
+        termios.tcsetwinsize(ours, (50, COLUMNS))
         variables = ("LANG=C.UTF-8", "TERM=xterm", "PS1=<ended $?>", "VIRTUAL_ENV_DISABLE_PROMPT=1")
         home = "/root" if user == "root" else f"/home/{user}"
         command = ["docker", "exec", "-it", "-u", user, "-w", home, host.name]

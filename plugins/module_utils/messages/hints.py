@@ -15,9 +15,9 @@ WITHOUT_STACK = ("bench", "explain", "init", "lint", "molecule", "new", "render"
 COMMAND = re.compile(r"\./inv (?P<name>[a-z][a-z-]*)(?=(?P<words>(?:(?!\./inv | -- )[^\n`&|;#])*))")
 CHOOSES_ENVIRONMENT = re.compile(r" (?:--env|-e|--inventory|-i)[ =]")
 # A remark, as it is kept or as it is printed; or a quotation, which has none. An apostrophe begins none.
-REMARK = re.compile(r"""(?<!\w)'[^']*'|"(?:\\.|[^"\\])*"|`[^`]*`|\\.|\s+#\)? (?P<remark>.*)""")
-# A Mac's zsh knows no comments, and would run the backticks in a remark. `)` makes it refuse the whole line.
-MARK = "#)"
+REMARK = re.compile(r"""(?<!\w)'[^']*'|"(?:\\.|[^"\\])*"|`[^`]*`|\\.|\s+# (?:>>> )?(?P<remark>.*)""")
+# A Mac's zsh knows no comments, and would run a remark's backticks. `>>>` makes it refuse the whole line.
+MARK = "# >>>"
 
 
 class Note(TypedDict):

@@ -56,9 +56,11 @@ def env(environment: Environment, app: str = "", format: str = "sh", as_json: bo
         write = formats.fish if format == "fish" else formats.sh
         report.foreign("\n".join(write(given, filter(str.isidentifier, stale))))
     if stack.has_amqp and not stack.found and ("CELERY_LOADER" not in given or sys.stdout.isatty()):
-        report.note(f"A sender that gets only the URLs needs this line, or it can lose tasks:\n  {CONFIRMS}")
+        report.note("A sender that gets only the URLs needs this line, or it can lose tasks:")
+        report.note(report.whole(f"  {CONFIRMS}"))
     for host, command in connect.tunnel_commands(environment, stack):
-        report.note(f"To use the URLs of {host} from this machine, keep this tunnel open:\n  {command}")
+        report.note(f"To use the URLs of {host} from this machine, keep this tunnel open:")
+        report.note(report.whole(f"  {command}"))
 
 
 def _close_to_others() -> None:

@@ -190,7 +190,7 @@ def _show(collected: StackEvidence, findings: Sequence[Finding], count: int, sec
         has_bad_ends = judged.state == BAD_ENDS
         report.line(report.paint(f"no problem found: {where}", "yellow" if has_bad_ends else "green"))
         if has_bad_ends:
-            report.line(report.wrapped(f"but not all tasks have succeeded: {judged.tally}"))
+            report.line(f"but not all tasks have succeeded: {judged.tally}")
         return
     faults = sum(not finding.blind for finding in findings)
     blind = len(findings) - faults

@@ -48,6 +48,7 @@ def backup(environment: Environment, to: str = "", key: str = "", *, list: bool 
     if names := scope.projects(environment, stack):
         report.line(f"the backup is of {listed(names)}")
     report.line(f"{', '.join(parts)}, inventory and passwords: {place}")
+    report.note("not in the backup: your application's SQL database, if it has one")
     if BROKER in stack.managed:
         report.note(
             "not in the backup: the definitions of the managed RabbitMQ; `up` declares the stack's own"

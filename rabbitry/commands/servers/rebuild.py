@@ -225,4 +225,5 @@ def _tell(stack: Stack, begun: InterruptedRebuild) -> None:
     kept = f"{prefix}/var/lib/rabbitmq/mnesia.{begun.stamp}"
     report.line(f"RabbitMQ is new; its old data is kept beside the new, as …/mnesia.{begun.stamp}")
     report.line(f"its old definitions: {begun.export or 'not exported'}")
-    report.line(f"to delete the old data on {where}, from its default place: sudo rm -r {kept}")
+    command = report.whole(f"sudo rm -r {kept}")
+    report.line(f"to delete the old data on {where}, from its default place: {command}")

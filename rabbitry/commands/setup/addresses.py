@@ -130,7 +130,7 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
     report.table(rows(stack), ("what", "where", *host_column, "user", "password"))
     for host, command in connect.tunnel_commands(environment, stack):
         report.line(f"\nTo use the URLs of {host} from this machine, keep this tunnel open:")
-        report.line(f"  {command}")
+        report.line(report.whole(f"  {command}"))
     changes.show_new(environment, stack, verbose=verbose)
     released = [app for app in stack.apps if not app.servers_only]
     details = [
@@ -148,7 +148,7 @@ def show(environment: Environment, stack: Stack, log: Path | None = None, *, ver
     if log and has_only_sample and not host_column and default_logins.may_help(stack):
         report.line(f"\n{default_logins.FOR_TUTORIALS}")
     lines = report.aligned([*(details if verbose else []), *logins, ("next", steps)])
-    report.line("\n" + report.wrapped("\n".join(lines)))
+    report.line("\n" + "\n".join(lines))
     workers = sum(len(app.workers) for app in stack.apps)
     files = run_record.read(environment.state).get("files", 0)
     note_excess(environment, hosts=len(stack.hosts), workers=workers, files=files)

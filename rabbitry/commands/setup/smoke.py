@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.evidence import Evidence
 
-from rabbitry import report
+from rabbitry import report, terminal_text
 from rabbitry.ansible.current_model import current
 from rabbitry.errors import StackError
 from rabbitry.projects import scope
@@ -22,6 +22,9 @@ from rabbitry.status import stopped
 
 if TYPE_CHECKING:
     from rabbitry.servers.reach import Reach
+
+# The columns of a check's time, and the most of its line.
+TIME, WIDEST = 10, 90
 
 
 def smoke(
@@ -42,8 +45,7 @@ def smoke(
         if not (as_json or junit) and (subject := _stopped(environment, there)):
             stopped.say(stack, subject)
             return 1
-        causes: set[str] = set()
-        tell = (lambda result: None) if as_json else partial(_tell, causes=causes)
+        tell = (lambda result: None) if as_json else partial(_tell, earlier=[])
         results = smoke_checks.smoke(
             environment,
             junit=junit,
@@ -57,9 +59,9 @@ def smoke(
     seconds = time.monotonic() - began
     failed = not all(result.passed for result in results)
     if as_json:
-        report.line(smoke_checks.as_json(results, environment.name, seconds))
+        report.line(report.whole(smoke_checks.as_json(results, environment.name, seconds)))
     else:
-        report.line(report.paint(_summary(results, seconds), "red" if failed else "green"))
+        report.line("\n" + report.paint(_summary(results, seconds), "red" if failed else "green"))
         if left_out:
             reasons = "; ".join(dict.fromkeys(left_out.values()))
             report.line(f"{len(left_out)} checks skipped: {reasons}")
@@ -93,16 +95,21 @@ def _summary(results: Sequence[CheckResult], seconds: float) -> str:
     return f"{verdict} in {seconds:.1f} s" + (f"; {untried} not tried" if untried else "")
 
 
-def _tell(result: CheckResult, causes: set[str]) -> None:
-    """Print a check's result. One that was not tried gives its reason unless that is among the `causes`."""
+def _tell(result: CheckResult, earlier: list[CheckResult]) -> None:
+    """Print a check's result below its group. One that was not tried gives its reason, if that is new."""
+    causes = {one.cause.removeprefix(NOT_TRIED) for one in earlier}
     is_known = not result.tried and result.cause.removeprefix(NOT_TRIED) in causes
-    causes.add(result.cause.removeprefix(NOT_TRIED))
+    if result.group != (earlier[-1].group if earlier else ""):
+        report.line(report.paint(result.group, "bold"))
+    earlier.append(result)
     mark, colour = ("+", "green") if result.passed else ("x", "red") if result.tried else ("-", "dim")
     took = f"{result.seconds:.2f} s" if result.tried else "not tried"
-    report.line(f"{report.paint(mark, colour)} {result.title}  {took}")
+    title = report.wrapped(f"  {report.paint(mark, colour)} {result.title}", TIME)
+    gap = min(report.width(), WIDEST) - TIME - terminal_text.columns(title.rpartition("\n")[2])
+    report.foreign(title + " " * gap + took.rjust(TIME))
     if result.remark:
-        report.line(f"    {result.remark}")
+        report.line(f"      {result.remark}")
     if not result.passed and result.cause and not is_known:
-        report.line(f"    {result.cause}")
+        report.line(f"      {result.cause}")
         if result.hint:
-            report.line(report.hint(result.hint, "    "))
+            report.line(report.hint(result.hint, "      "))

@@ -28,6 +28,7 @@ class Terminal:
 
     def __init__(self, line, variables):
         activated = {"VIRTUAL_ENV": sys.prefix, "PATH": f"{sys.prefix}/bin:{os.environ['PATH']}"}
+        activated["COLUMNS"] = "1000"  # no sentence is wrapped
         self.heard, self.is_open = b"", True
         self.pid, self.descriptor = pty.fork()
         if not self.pid:

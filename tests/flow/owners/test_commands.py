@@ -73,7 +73,8 @@ def test_a_backup_that_lacks_a_part_fails_and_says_what_it_has(machine: Machine)
 def test_a_backup_beside_another_run_is_whole_or_fails(machine: Machine) -> None:
     command = f"flock {STATE}/lock rabbitry backup"
     done = machine.host.run(command, cwd="/root/shop", seconds=300, check=False)
-    assert (done.rc == 0) == ("not in the backup" not in done.text), done.text
+    # One such line is always there, for the SQL database.
+    assert (done.rc == 0) == (done.text.count("not in the backup") == 1), done.text
 
 
 def test_deleted_data_includes_the_virtual_host_the_user_and_the_password(machine: Machine) -> None:

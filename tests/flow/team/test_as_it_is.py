@@ -36,7 +36,7 @@ class TestFirstCommand:
         packages = laptop.type("uv pip freeze")
         laptop.first.type("sudo -v")
         said = laptop.start("--yes </dev/null")
-        assert "worker: celery -q -A tasks worker" in said and "#) for tasks.py" in said
+        assert "worker: celery -q -A tasks worker" in said and "# >>> for tasks.py" in said
         assert "needs the default logins, which are off" in said and "rabbitry dev --default-logins" in said
         assert laptop.type("uv pip freeze") == packages
         assert "stack-" not in laptop.host.run("systemctl list-unit-files; getent passwd").out
@@ -123,7 +123,7 @@ class TestFirstCommand:
             blog.enter("blog", OWN_COMMANDS)
             said = blog.start()
             assert "is used by the project `shop`" in said and 'eval "$(rabbitry env)"' in said
-            assert "worker: python manage.py celery worker -c 1\n" in said and "#) Procfile" in said
+            assert "worker: python manage.py celery worker -c 1\n" in said and "# >>> Procfile" in said
             assert "not run: gunicorn blog.wsgi" in said
             assert blog.type("rabbitry call starter") == "manage.py"
             wait_until(

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import re
 from collections.abc import Iterator
 
@@ -39,7 +40,7 @@ ENDINGS = pytest.mark.parametrize("ending", ["", " </dev/null 2>&1 | cat"], ids=
 def laptop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
     with with_rabbitry("large", tmp_path_factory.mktemp("tool"), "sudo") as laptop:
         laptop.enter("documents", {"tasks.py": TASKS, "requirements.txt": "celery[redis]\n"})
-        laptop.type("set -o pipefail")
+        laptop.type("set -o pipefail && stty cols 120")
         laptop.type("uv venv -q && uv pip install -q -r requirements.txt")
         fits(laptop.type("rabbitry up --servers-only --yes --default-logins"))
         yield laptop
@@ -47,7 +48,7 @@ def laptop(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Laptop]:
 
 def fits(screen: str, most: int = 40) -> str:
     lines = screen.splitlines()
-    assert len(lines) <= most and not [line for line in lines if len(line) > 120], screen
+    assert sum(math.ceil(len(line) / 120) or 1 for line in lines) <= most, screen
     assert "…" not in screen
     return screen
 

@@ -107,7 +107,7 @@ def site() -> Iterator[Watched]:
 def test_a_healthy_stack_sends_none(site: Watched) -> None:
     pause(HEALTHY, "tasks run, and two in a hundred mails fail")
     status = site.checkout.inv("status").out
-    assert site.told() == [] and max(map(len, status.splitlines())) <= 120
+    assert site.told() == []
     assert re.search(
         r"no findings; [\d,]+ tasks succeeded.*shop.send_mail.*sync-stock.*stack-beat", status, re.S
     )

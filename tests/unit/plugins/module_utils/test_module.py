@@ -49,7 +49,7 @@ def test_the_host_is_named_once(failure: Any, message: str) -> None:
 def test_a_plain_playbook_shows_each_remark_below_its_command(failure: Any) -> None:
     hint = "./inv tasks   # or `./inv up`"
     result = failure(HintedError("it waits", hint, faults=[{"message": "it waits", "hint": hint}]))
-    assert result["hint"] == result["faults"][0]["hint"] == "./inv tasks\n#) or `./inv up`"
+    assert result["hint"] == result["faults"][0]["hint"] == "./inv tasks\n# >>> or `./inv up`"
     for_commands = explanation(result)
     assert for_commands["hint"] == for_commands["faults"][0]["hint"] == hint
 

@@ -79,7 +79,7 @@ def test_one_error_has_the_cause_the_commit_and_the_command_for_the_failed_tasks
         "  until the rollback was complete, 3 runs had an error; their tasks are saved",
         "",
         "hint: ./inv tasks --failed bbbbbbbb-eeeeeeee --again",
-        "      #) sends the saved tasks again",
+        "      # >>> sends the saved tasks again",
     ]
 
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
+from rabbitry import report
 from rabbitry.dev_shared import dev_lock, dev_state
 from rabbitry.dev_shared.dev_state import DevState
 from rabbitry.dev_shared.dev_watch import DevWatch
@@ -51,3 +53,19 @@ def test_workers_are_starting_until_they_take_queues(environment: Environment, q
     DevState("started", queues=queues).save(environment, "shop")
     with dev_lock.held(environment, "shop"):
         assert DevWatch(environment, "shop").is_starting() == (queues is None)
+
+
+def test_a_question_of_dev_is_named_until_it_has_its_answer(environment, monkeypatch, capsys) -> None:
+    def answer() -> str:
+        """While `dev` reads its terminal, `call` looks once."""
+        started = DevState("started", question="?")
+        monkeypatch.setattr("time.sleep", lambda _: started.save(environment, "shop"))
+        DevWatch(environment, "shop").wait()
+        return "y"
+
+    monkeypatch.setattr("sys.stdin", SimpleNamespace(readline=answer))
+    with dev_state.preparing(environment, "shop"):
+        report.ask("Turn them on? [y/N] ")
+        assert dev_state.read(environment, "shop") == DevState("started")
+    assert "`dev` waits for your answer in its terminal: Turn them on? [y/N]\n" in capsys.readouterr().err
+    assert report.question_listeners == []

@@ -32,7 +32,7 @@ def printed(request, capsys, monkeypatch):
 
     width = request.param
     monkeypatch.setenv("NO_COLOR", "1")
-    monkeypatch.setattr(report, "width", lambda: width)
+    monkeypatch.setattr(report, "width", lambda stream=None: width)
     return show
 
 

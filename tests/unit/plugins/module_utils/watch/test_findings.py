@@ -143,5 +143,5 @@ def test_the_subject_names_the_worst_problem_in_one_line() -> None:
 def test_an_alert_has_the_remark_below_its_command_and_its_document_both_in_one() -> None:
     found = Finding("a task fails", slug="a/b", patience=0, command="./inv tasks   # or `./inv rollback`")
     sent = message(Alerts().update([found], 0, JUDGE), "prod", "web1", {})
-    assert sent.text.split("\n")[1:] == ["  ./inv tasks", "  #) or `./inv rollback`"]
+    assert sent.text.split("\n")[1:] == ["  ./inv tasks", "  # >>> or `./inv rollback`"]
     assert sent.document["findings"][0]["command"] == found.command

@@ -39,6 +39,8 @@ def initialised(here, name, **options):
 @pytest.mark.parametrize("options", [{}, SERVERS], ids=["local", "servers"])
 @pytest.mark.parametrize("name", PROJECTS)
 def test_the_screen_is_short(here, capsys, name, options):
+    here.monkeypatch.setattr("sys.stdout.isatty", lambda: True)
+    here.monkeypatch.setenv("COLUMNS", "120")
     initialised(here, name, **options)
     lines = capsys.readouterr().out.replace(str(here.home), "~").splitlines()
     assert len(lines) <= MOST_LINES and max(map(len, lines)) <= 120, "\n".join(lines)
