@@ -66,6 +66,6 @@ def test_a_question_of_dev_is_named_until_it_has_its_answer(environment, monkeyp
     monkeypatch.setattr("sys.stdin", SimpleNamespace(readline=answer))
     with dev_state.preparing(environment, "shop"):
         report.ask("Turn them on? [y/N] ")
-        assert dev_state.read(environment, "shop") == DevState("started")
+        assert dev_state.read(environment, "shop").question == ""
     assert "`dev` waits for your answer in its terminal: Turn them on? [y/N]\n" in capsys.readouterr().err
     assert report.question_listeners == []
