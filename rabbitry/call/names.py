@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from typing import Literal
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 
 from rabbitry.stack.environment import Environment
 
@@ -41,16 +42,7 @@ def remember(environment: Environment, app: str, kind: Kind, names: Iterable[str
 
 
 def nearest(name: str, names: Iterable[str]) -> str:
-    """Return the name in `names` that is most like the typed `name`, which may lack the task's module; "" if
-    none is similar.
-    """
-    import difflib
-
-    def likeness(one: str) -> float:
-        end = ".".join(one.split(".")[-name.count(".") - 1 :])
-        lasts = name.rpartition(".")[2].lower(), one.rpartition(".")[2].lower()
-        pairs = ((name.lower(), end.lower()), lasts)
-        return sum(difflib.SequenceMatcher(None, *pair).ratio() for pair in pairs) / 2
-
-    best = max(sorted(names), key=likeness, default="")
-    return best if best and likeness(best) >= 0.5 else ""
+    """The one of `names` whose last part is that of the typed `name`, or a slip away from it; else ""."""
+    last = name.rpartition(".")[2]
+    near = [one for one in sorted(names) if slips.is_slip(last, one.rpartition(".")[2])]
+    return min(near, key=lambda one: (not slips.is_slip(name, one), not one.endswith(last)), default="")

@@ -7,6 +7,8 @@ from collections.abc import Collection, Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 
+from rabbitry.stack.traits import declared
+
 # Each line has the names for one purpose; the first one that a command has is the answer.
 # A name with `=` has a value that ours does not take.
 SAME_PURPOSE = (
@@ -30,7 +32,10 @@ DELETING = ("delete-data", "drop", "empty", "forget", "overwrite", "remove", "re
 
 
 def corrected(typed: Sequence[str], unknown: str, options: Collection[str]) -> str:
-    """The `typed` command with the nearest of its `options` in place of `unknown`; "" if none is near."""
+    """The `typed` command with the nearest of its `options` in place of `unknown`; "" if none is near.
+
+    If that line could stop or delete something, the command's help names the option instead.
+    """
     name, own = unknown.lstrip("-"), [option[2:] for option in options if option.startswith("--")]
     purposes = [names for names in map(str.split, SAME_PURPOSE) if {name, f"{name}="} & {*names}]
     # Spelling decides only for a name that is not known: `--tail` is no slip for `--all`.
@@ -44,5 +49,10 @@ def corrected(typed: Sequence[str], unknown: str, options: Collection[str]) -> s
             if other in own:
                 rest = typed[at + (2 if drops_value and not sign else 1) :]
                 new = f"--{other}" if drops_value else f"--{other}{sign}{value}"
-                return shlex.join(["./inv", *typed[:at], new, *rest])
+                line = [*typed[:at], new, *rest]
+                names = {word.partition("=")[0].removeprefix("--") for word in line}
+                may_harm = declared(typed[0]).may_stop_or_delete or not names.isdisjoint(DELETING)
+                if may_harm and other not in ("check", "plan"):
+                    return f"./inv {typed[0]} --help   # it has --{other}"
+                return shlex.join(["./inv", *line])
     return ""

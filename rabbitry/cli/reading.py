@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import difflib
 import os
 import re
 from collections.abc import Collection, Sequence
@@ -11,6 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 
 from rabbitry import report
 from rabbitry.cli import help_text, page_text, search, wrong_turns
@@ -79,9 +79,10 @@ def _print_problem(slug: str, env: str, inventory: str, on: str) -> None:
     if not is_open:
         _choose(env, inventory, on)
     if slug not in entries():
-        same_name = [known for known in entries() if known.endswith(f"/{slug.rpartition('/')[2]}")]
-        (nearest,) = difflib.get_close_matches(slug, same_name or entries(), 1, cutoff=0)
-        raise StackError(f"there is no known problem `{slug}`", f"./inv help {nearest}")
+        last = slug.rpartition("/")[2]
+        near = [known for known in entries() if slips.is_slip(last, known.rpartition("/")[2])]
+        meant = slips.meant(slug, near) or next(iter(near), "problems.md")
+        raise StackError(f"there is no known problem `{slug}`", f"./inv help {meant}")
     if is_open:
         pages.leave_environment_open()
     report.foreign(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import hashlib
 import json
 import os
@@ -13,7 +12,7 @@ from pathlib import Path
 from typing import ClassVar
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
-from ansible_collections.rabbitry.stack.plugins.module_utils.messages import hints
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import hints, slips
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack import projects
 
 from rabbitry import report
@@ -306,7 +305,7 @@ def _missing(wanted: str, root: Path) -> StackError:
     if is_outside and not project:
         message = f"`{root}` is not set up for Rabbitry yet: it has no `{OWN}` and no `{MARK}`"
         return StackError(message, add if wanted != DEFAULT and _is_name(wanted) else "./inv init")
-    spellings = difflib.get_close_matches(wanted.lower(), known, 1)
+    spellings = [name for name in known if slips.is_slip(wanted, name)]
     # As `production` for `prod`.
     spellings += [name for name in known if name.startswith(wanted) or wanted.startswith(name)]
     meant = next(iter(spellings), "" if _is_name(wanted) else DEFAULT)

@@ -135,10 +135,10 @@ def _check_queue(application: Application, task: Task, queue: str) -> None:
     app = application.clients.stack.app
     known = sorted({*app.queues, *app.further_queues, *application.listing.queues})
     if queue and queue not in known:
-        near = names.nearest(queue, known) or known[0]
+        near = names.nearest(queue, known)
         raise StackError(
             f"the application `{app.name}` has no queue `{queue}`; known: {listed(known)}",
-            f"{_usage(task)} --queue {shlex.quote(near)}",
+            _usage(task) + (near and f" --queue {shlex.quote(near)}"),
         )
 
 

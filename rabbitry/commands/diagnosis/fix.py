@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import json
 import re
 from collections.abc import Mapping, Sequence
@@ -12,6 +11,7 @@ import yaml
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.changes import FIX_PERMISSIONS
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import Entry
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import shortened
 
 from rabbitry import report
@@ -273,8 +273,8 @@ def fix(
     elif name == "permissions":
         permissions(environment, check, yes)
     else:
-        close = difflib.get_close_matches(name, ["permissions", *entries()], 3, 0.5)
-        known = f": did you mean {' or '.join(f'`{similar}`' for similar in close)}" if close else ""
+        close = slips.meant(name, ["permissions", *entries()])
+        known = close and f": did you mean `{close}`"
         problem = f"no fix `{name}`" if name else "the name of the fix is missing"
         raise StackError(f"{problem}{known}", "./inv doctor")
     return 0

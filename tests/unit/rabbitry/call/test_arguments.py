@@ -89,6 +89,7 @@ def test_the_command_line_keeps_each_argument_whole():
         ("shop.tasks.ad", "shop.tasks.add"),
         ("shop.task.sendmail", "shop.tasks.send_mail"),
         ("frobnicate", ""),
+        ("shop.tasks.send_sms", ""),
     ],
 )
 def test_the_nearest_name(typed, near):

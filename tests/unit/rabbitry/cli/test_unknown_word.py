@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import random
 import re
 import string
@@ -12,13 +13,14 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.messages.slips impo
 from rabbitry import tasks
 from rabbitry.cli import reading, unknown_word, wrong_turns
 from rabbitry.cli.command import CommandLine, Commands
-from rabbitry.cli.nearest_option import corrected
+from rabbitry.cli.nearest_option import SAME_PURPOSE, corrected
 from rabbitry.errors import StackError, UnknownEnvironment
 from rabbitry.stack.traits import Invocation, declared
 from tests.support.repository import text
 
 COMMANDS = Commands.from_module(tasks)
 HARMFUL = r"\./inv (down|destroy|reset|rebuild|restart|reboot|restore|maintenance|nodes|fix|topology)\b"
+DELETES = r"--(delete-data|drop|empty|forget|overwrite|remove|replace|revoke|terminate)\b"
 
 
 @pytest.fixture(autouse=True)
@@ -31,7 +33,7 @@ def refusal(*words: str) -> StackError | None:
     line = CommandLine(namespace=COMMANDS)
     line.create_config()
     try:
-        line.parse_core(["./inv", *words])
+        line.parse_core(["./inv", "--write-pyc", *words])
         line.parse_collection()
         line.parse_tasks()
     except StackError as error:
@@ -81,14 +83,47 @@ def with_slip(word: str, draw: random.Random) -> str:
     return word[:at] + rest
 
 
-def test_no_drawn_word_is_answered_with_a_command_that_deletes_or_stops() -> None:
-    draw, names = random.Random(1), list(COMMANDS.task_names)
-    words = draw.sample(sorted(set(re.findall(r"[a-z]{3,}", text("docs/tutorial.md")))), 150)
-    words += [*unknown_word.ELSEWHERE, "prod", *(with_slip(name, draw) for name in names * 4)]
-    lines = [[*draw.choice([[], [], [draw.choice(names)]]), word] for word in words]
-    hints = {" ".join(line): error.hint for line in lines if (error := refusal(*line))}
-    assert len(hints) > 200
-    assert {line: hint for line, hint in hints.items() if re.search(HARMFUL, hint)} == {}
+def hint_for(line: list[str]) -> str:
+    """The hint of the parser, or else of `help`; "" if the command would run."""
+    try:
+        if line[0] == "help" and reading.print_page(line, COMMANDS.task_names):
+            return ""
+    except StackError as error:
+        return error.hint
+    return getattr(refusal(*(["--help", *line[1:]] if line[0] == "help" else line)), "hint", "")
+
+
+def test_no_drawn_word_is_answered_with_a_command_that_deletes_or_stops(monkeypatch) -> None:
+    monkeypatch.setattr(reading.search, "find", lambda _: [])
+    draw, names = random.Random(int(os.environ.get("TEST_WORD_SEED", 1))), list(COMMANDS.task_names)
+    words = draw.sample(sorted(set(re.findall(r"[a-z]{3,}", text("docs/tutorial.md")))), 60)
+    words += [*unknown_word.ELSEWHERE, "prod", *(with_slip(name, draw) for name in names * 2)]
+    lines = [[*draw.choice([[], ["help"], [draw.choice(names)]]), word] for word in words]
+    foreign = [f"--{word}".rstrip("=") for purpose in SAME_PURPOSE for word in purpose.split()]
+    for name in names:
+        own = {f"--{one.name.replace('_', '-')}": one.kind for one in COMMANDS[name].get_arguments()}
+        deleting = [flag for flag, kind in own.items() if re.search(DELETES, flag) and kind is bool]
+        slips = [f"--{with_slip(flag[2:], draw)}" for flag in draw.choices([*own, "--help"], k=3)]
+        lines += [[name, *deleting[:1], word] for word in (*slips, draw.choice(foreign))]
+    hints = {" ".join(line): hint.partition("#")[0] for line in lines if (hint := hint_for(line))}
+    assert len(hints) > 180
+    harmless = r"--(help|check|plan)\b"
+    harmful = {line for line, hint in hints.items() if re.search(f"{HARMFUL}|{DELETES}", hint)}
+    assert {line: hints[line] for line in harmful if not re.search(harmless, hints[line])} == {}
+
+
+@pytest.mark.parametrize(
+    ("typed", "hint"),
+    [
+        ("destroy --yse", "./inv destroy --help   # it has --yes"),
+        ("destroy --purge", "./inv destroy --help   # it has --delete-data"),
+        ("topology --dry-run", "./inv topology --plan"),
+        ("dead-letters --drop --alll", "./inv dead-letters --help   # it has --all"),
+        ("dead-letters --alll", "./inv dead-letters --all"),
+    ],
+)
+def test_an_option_is_corrected_only_in_a_harmless_line(typed: str, hint: str) -> None:
+    assert refusal(*typed.split()).hint == hint
 
 
 @pytest.mark.parametrize(
