@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import product
 from typing import Any, cast
 
 from ...module_utils.rabbitmq.objects import HASHING, is_hash
+from ...module_utils.version import numbers
 from ..fault import Fault
 from ..schema.app_types import App
 from ..schema.option import MODEL
@@ -19,6 +22,18 @@ Object = tuple[str, str]
 
 LISTS = ("exchanges", "extra_queues", "bindings", "policies", "operator_policies", "parameters")
 ACCOUNTS = ("stack_admin_user", "stack_monitor_user")
+# (words of policies, the first release without them, the first one that may have them again, the hint)
+LACKING = (
+    (
+        "ha-.*",
+        (4,),
+        (99,),
+        "remove these keys: RabbitMQ 4 mirrors no queues, and `type: quorum` replicates one",
+    ),
+    ("consumer-timeout|target-group-size|stream-filter-size-bytes", (3,), (3, 11), "remove these keys"),
+    ("(classic|quorum)_queues|streams", (3,), (3, 11), "write `apply-to: queues`"),
+    ("consumer-disconnected-timeout|delayed-retry-.*", (3,), (4, 1), "remove these keys"),
+)
 
 
 def check_broker(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
@@ -51,6 +66,20 @@ def check_broker(stack: StackVariables, apps: Sequence[App]) -> Iterator[Fault]:
                 f"remove it, or write `vhost: {app_vhosts[0]}` into it in {MODEL}",
             )
     yield from _check_objects(stack, apps, app_vhosts[0])
+
+
+def check_policies(stack: StackVariables, release: str, host: str) -> Iterator[Fault]:
+    """Yield a fault for each policy with a word that this release of RabbitMQ is known to refuse."""
+    lacking = [(words, hint) for words, first, end, hint in LACKING if first <= numbers(release) < end]
+    for name in ("policies", "operator_policies"):
+        for policy, (words, hint) in product(_entries(stack, name), lacking):
+            used = [policy.get("apply-to", ""), *(policy.get("definition") or ())]
+            if found := [word for word in used if re.fullmatch(words, str(word))]:
+                yield Fault(
+                    f"`stack_{name} ({policy.get('name')})` has `{'`, `'.join(found)}`, which RabbitMQ "
+                    f"{release.partition('-')[0]} on host {host} does not know",
+                    hint,
+                )
 
 
 def _check_user(user: Definition) -> Iterator[Fault]:
@@ -126,8 +155,8 @@ def _check_declared(
     label: str, kind: str, wanted: tuple[Any, Any], known: Sequence[Object]
 ) -> Iterator[Fault]:
     vhost, name = wanted
-    # RabbitMQ itself declares those that begin with `amq.`.
-    if name is not None and wanted not in known and not str(name).startswith("amq."):
+    # RabbitMQ itself declares the one without a name, and those that begin with `amq.`.
+    if name and wanted not in known and not str(name).startswith("amq."):
         variable = "stack_exchanges" if kind == "exchange" else "stack_extra_queues"
         yield Fault(
             f"`{label}` names the {kind} `{name}`, which is not declared on the virtual host `{vhost}`",

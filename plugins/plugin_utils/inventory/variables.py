@@ -68,23 +68,6 @@ def model_faults(refused: Mapping[str, Sequence[Fault]], unresolved: Sequence[Fa
     return not_computed + invalid or list(unresolved)
 
 
-def read_roles(
-    values: Mapping[str, object], roles: Mapping[str, Mapping[str, Option]], refused: Sequence[Any] = ()
-) -> list[Fault]:
-    """Return the faults in the role variables that the inventory sets in `values`. `roles` is {role:
-    {variable: option}}; values in `refused` were already reported and are skipped.
-
-    `refused` are invalid values of `stack_*` variables, which are not reported again for roles that get them.
-    """
-    return [
-        fault
-        for options in roles.values()
-        for name, option in options.items()
-        if values.get(name) is not None and values[name] not in refused
-        for fault in read(name, values[name], option)[1]
-    ]
-
-
 def check_shadowed(
     in_file: Mapping[str, Mapping[str, object]], given: Mapping[str, object], inventory: str
 ) -> list[Fault]:

@@ -58,13 +58,11 @@ class Planned:
     """The result of planning one host: its `stack_*` variables, its plan, and the faults that were found.
 
     `values` are the `stack_*` variables as they were resolved, `stack` the same in their types, with None for
-    an invalid one, and `refused` the invalid values. With `faults`, the plan has stand-ins for the variables
-    that they name, or is None.
+    an invalid one. With `faults`, the plan has stand-ins for the variables that they name, or is None.
     """
 
     values: Vars
     stack: StackVariables
-    refused: list[Any]
     faults: list[Fault]
     plan: Vars | None
     numbered: numbers.Numbers
@@ -91,6 +89,8 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
     """
     given = {**resolver.given, **projects.merged_environment(resolver.given), PLAN: NO_PLAN_YET}
     state = resolver.values(["stack_state_dir"], given)[0].get("stack_state_dir")
+    # A path that will be refused gets no passwords.
+    state = state if str(state).startswith("/") else None
     shared, unreadable = _projects(Path(str(state)), given) if state else ([], [])
     texts = partial(variable_files.texts, given, partial(_decrypt, resolver))
     written.look_in(lambda: [*(project.text for project in shared), *texts()])
@@ -135,7 +135,6 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
     return Planned(
         values=values,
         stack=stack,
-        refused=[values[name] for name in refused],
         faults=variables.model_faults(refused, unresolved)
         + (unreadable or damaged)
         + of_projects

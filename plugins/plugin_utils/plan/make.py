@@ -42,6 +42,8 @@ class Broker:
     api_ca_file: str
     """Where a host with RabbitMQ has the CA for that address."""
     trusted: str
+    release: str
+    """Of the host's RabbitMQ after this run; "" if it is not known."""
 
 
 @dataclass(frozen=True, kw_only=True, repr=False)
@@ -137,6 +139,7 @@ def _broker(servers: Servers) -> Broker:
     ca_file = f"{servers.inputs.host.layout['configuration']}/certificates/rabbitmq-ca.crt"
     has_own_node = servers.inputs.host.name in servers.rabbitmq_on and not servers.is_contained
     return Broker(
+        release=server_roles.broker_release(servers) or "",
         is_own_rabbitmq=bool(servers.rabbitmq_on),
         is_managed="brokers" in servers.managed,
         is_clustered=servers.is_clustered,

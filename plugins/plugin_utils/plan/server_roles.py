@@ -143,6 +143,15 @@ def _packaged_release(servers: Servers) -> str | None:
     return newer.get("rabbitmq-server", servers.inputs.host.broker_release)
 
 
+def broker_release(servers: Servers) -> str | None:
+    """The RabbitMQ that the host runs after this run; None if the host was not asked."""
+    if servers.is_contained:
+        return broker_image.release(broker_image.choose_image(servers.inputs.host.broker_image))
+    if servers.decisions.stack_rabbitmq_source == "vendor":
+        return servers.decisions.stack_rabbitmq_vendor_version
+    return _packaged_release(servers)
+
+
 def _series_pins(servers: Servers) -> str:
     """The pins that keep the system's RabbitMQ in its series; the vendor's packages have their own."""
     is_systems = servers.decisions.stack_rabbitmq_source != "vendor"
@@ -156,12 +165,7 @@ def _deprecated_features(servers: Servers) -> list[str]:
     They do not follow the applications: a rollback, `dev` or another project may bring an older Celery at any
     time, and the change would restart the broker. A release that is not known yet is taken to be a new one.
     """
-    host, decisions = servers.inputs.host, servers.decisions
-    release = _packaged_release(servers)
-    if servers.is_contained:
-        release = broker_image.release(broker_image.choose_image(host.broker_image))
-    elif decisions.stack_rabbitmq_source == "vendor":
-        release = decisions.stack_rabbitmq_vendor_version
+    host, release = servers.inputs.host, broker_release(servers)
     # Lines that are there stay. RabbitMQ before 3.13 does not start with them.
     since = (3, 13) if host.permits_deprecated else (4, 3)
     return [] if release is None or () < numbers(release) < since else [*FEATURES, STATISTICS]

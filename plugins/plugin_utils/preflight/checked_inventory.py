@@ -10,7 +10,7 @@ from ...module_utils.containers.engine import Engine
 from ...module_utils.facts.preflight.answer import HostFacts
 from .. import dry_state, passwords
 from ..fault import Fault
-from ..inventory import variable_files, variables
+from ..inventory import variable_files
 from ..inventory.apps import applications
 from ..inventory.broker_kind import check_server
 from ..inventory.resolve import Resolver
@@ -78,13 +78,11 @@ def read_roles(
             remember(str(inventory.state), app["label"], needs_quorum=facts["needs_quorum"])
     ansible_facts = {**given.get("ansible_facts", {}), **host_facts(facts, None, engine)}
     probed = replace(resolver, given={**given, "ansible_facts": ansible_facts})
-    names = [name for options in inventory.roles.values() for name in options if name in given]
-    role_variables, unresolved = role_values.role_variables(probed, names)
+    options = {name: one for role in inventory.roles.values() for name, one in role.items() if name in given}
+    role_variables, unresolved, wrong = role_values.role_variables(probed, options)
     # After a fault in the inventory, the roles' variables that use the same value would only repeat it.
     faults += [] if faults else unresolved
-    for variables_of_app in role_variables:
-        faults += variables.read_roles(variables_of_app, inventory.roles, inventory.planned.refused)
-    faults += check_server(stack, role_variables[0])
+    faults += [*wrong, *check_server(stack, role_variables[0])]
     faults[:] = dict.fromkeys(faults)
     target = inventory.target
     if facts["package_manager"] == "dnf":

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 
 from ...module_utils.rabbitmq.objects import DIGESTS, HASHING
 from .option import Option, list_of
@@ -31,13 +32,32 @@ def _definition(description: str, options: Options) -> Option:
 
 
 def _limits(description: str, counted: Mapping[str, str]) -> Option:
-    """Return the option for a mapping of RabbitMQ limits; `counted` is {name of a limit: what it counts}."""
-    options = {name: Option(what, type="int", minimum=0, example="100") for name, what in counted.items()}
+    """Return the option for a mapping of RabbitMQ limits; `counted` is {name of a limit: what it counts}.
+    An export has -1 for no limit.
+    """
+    options = {name: Option(what, type="int", minimum=-1, example="100") for name, what in counted.items()}
     return Option(description, type="dict", options=options, as_pairs=True)
 
 
+# The keys of policies that RabbitMQ takes only as numbers. A lookup gives a text, which is converted.
+NUMBERS = {
+    name: Option("", type="int", minimum=least, example="1000")
+    for least, names in {
+        -1: "delivery-limit",
+        0: "max-length max-length-bytes message-ttl max-in-memory-length max-in-memory-bytes max-priority",
+        1: "expires consumer-timeout target-group-size stream-max-segment-size-bytes",
+    }.items()
+    for name in names.split()
+}
 VHOST = {"vhost": Option("the virtual host; left out, stack_vhost", form="broker name")}
-ARGUMENTS = {"arguments": Option("its arguments, such as x-message-ttl", type="dict")}
+ARGUMENTS = {
+    "arguments": Option(
+        "its arguments, such as x-message-ttl",
+        type="dict",
+        form="json",
+        some_options={f"x-{name}": option for name, option in NUMBERS.items()},
+    )
+}
 LIFETIME = {
     "durable": Option("whether it survives a broker restart", type="bool", example="true"),
     "auto_delete": Option("whether it is deleted when no longer used", type="bool", example="false"),
@@ -46,7 +66,7 @@ LIFETIME = {
 OF_USER = {**VHOST, "user": Option("the user that it is listed under", form="login")}
 TOPIC = {
     **OF_USER,
-    "exchange": _name("a topic exchange", "tasks"),
+    "exchange": replace(_name("a topic exchange", "tasks"), empty=True),
     "write": _regex("the routing keys to publish by"),
     "read": _regex("the routing keys to bind by"),
 }
@@ -62,14 +82,21 @@ POLICY = {
     "pattern": _regex("the names that the policy matches"),
     "apply-to": Option("what it concerns", choices=APPLY, example="queues"),
     "priority": Option("the priority; the highest one wins", type="int", example="1"),
-    "definition": Option("what it sets", type="dict", required=True, example="{max-length: 9}"),
+    "definition": Option(
+        "what it sets",
+        type="dict",
+        required=True,
+        form="json",
+        some_options=NUMBERS,
+        example="{max-length: 9}",
+    ),
 }
 
 METADATA = {
     "default_queue_type": Option(
         "the type of queues that are declared without one", choices=(*TYPES, NO_TYPE), example="quorum"
     ),
-    "description": Option("what it is for; only a new virtual host gets it", empty=True),
+    "description": Option("what it is for; only a new virtual host gets it", empty=True, lines=True),
     "tags": list_of("its tags; only a new virtual host gets them", Option("a tag", example="production")),
 }
 VIRTUAL_HOST = {
@@ -83,7 +110,7 @@ USER = {
     "password": Option("the password; left out, a generated one", form="password", secret=True),
     "password_hash": Option("in place of `password`, its hash from an export", empty=True, secret=True),
     "hashing_algorithm": Option("how that hash was made", choices=tuple(DIGESTS), example=HASHING),
-    "tags": list_of("management tags", Option("a tag", form="slug", example="monitoring")),
+    "tags": list_of("management tags", Option("a tag", form="broker name", example="monitoring")),
     "permissions": list_of("what the user may do", _definition("rights in one virtual host", PERMISSION)),
     "topic_permissions": list_of(
         "the routing keys that the user may use", _definition("rights on one exchange", TOPIC)
@@ -119,7 +146,7 @@ PARAMETER = {
     **VHOST,
     "component": _name("what it configures", "shovel"),
     "name": _name("its name", "move"),
-    "value": Option("what the component takes", type="raw", required=True),
+    "value": Option("what the component takes", type="raw", form="json", required=True),
 }
 
 

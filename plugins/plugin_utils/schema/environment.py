@@ -50,7 +50,7 @@ ENVIRONMENT = {
         change="deploy",
     ),
     "stack_container_memory": Setting(
-        "the memory limit of each container", "1GB", type="raw", form="size", shape="str | int"
+        "the memory limit of each container", "1GB", type="raw", form="memory limit", shape="str | int"
     ),
     "stack_broker_nodes": Setting(
         "how many RabbitMQ nodes a stack in containers has",
@@ -77,6 +77,7 @@ GENERATED = {
         "{{ lookup('ansible.builtin.env', 'RABBITRY_STATE',\n  default=inventory_dir ~ ('/..' if "
         "inventory_dir | basename == 'inventory' else '') ~ '/.state/' ~ stack_env) }}",
         type="path",
+        form="absolute path",
         more="Its mode is 0700.",
     ),
     "stack_app_password": Setting(

@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 import ipaddress
+import json
 import re
 import shlex
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any
+from urllib.parse import urlsplit
 
 from ..sizes import is_size, size
 
 HOST_NAME = re.compile(r"(?!-)[A-Za-z0-9_-]{1,63}(?:\.[A-Za-z0-9_-]{1,63})*\.?")
+# What RabbitMQ knows and Python does not: `\p{L}`, quoted text, other escapes, named groups and inner flags.
+ONLY_IN_PCRE = re.compile(r"\\[pP]\{[^}]*\}|\\Q.*?(?:\\E|$)|\\.|\(\?(?:<\w+>|'\w+'|[a-zA-Z-]+(?=\)))")
 
 
 @dataclass(frozen=True)
@@ -38,18 +42,38 @@ def printable(value: Any, longest: int = 255) -> bool:
 def is_watermark(value: Any) -> bool:
     """Whether the value is a valid memory watermark: a share above 0 and up to 1, or a size such as `1GB`."""
     try:
-        return 0 < float(value) <= 1
+        return 0 < float(str(value)) <= 1
     except ValueError:
         return is_size(value)
 
 
+def url(expression: str) -> Callable[[Any], bool]:
+    """Return a test that is true for an address that matches the regular expression, and can be split."""
+
+    def accepts(value: Any) -> bool:
+        try:
+            return pattern(expression)(value) and bool(urlsplit(value))
+        except ValueError:
+            return False
+
+    return accepts
+
+
 def is_regex(value: Any) -> bool:
-    """Whether the value is a valid regular expression in Python, whose syntax is nearly that of RabbitMQ."""
+    """Whether the value is a valid regular expression of PCRE, as far as Python can tell."""
     try:
-        re.compile(str(value))
+        re.compile(ONLY_IN_PCRE.sub(lambda found: "(" if found[0][0] == "(" else ".", str(value)))
     except re.error:
         return False
     return isinstance(value, str)
+
+
+def is_json(value: Any) -> bool:
+    """Whether JSON has the value as it is, which is not so for a date, `nan`, or a number as a key."""
+    try:
+        return bool(json.loads(json.dumps(value, allow_nan=False)) == value)
+    except (TypeError, ValueError):
+        return False
 
 
 def is_command(value: Any) -> bool:
@@ -142,20 +166,20 @@ FORMS = {
     "interpreter": Form("a whole path, or a version such as `3.12`, quoted", pattern(r"/[^\0\n]*|3\.\d+")),
     "notification": Form(
         "an address that begins with `mailto:`, `https://`, `http://`, `slack:https://` or `apprise:`",
-        pattern(
+        url(
             r"mailto:[^\s@?]+@[^\s@?]+(?:\?\S+)?|(?:slack:)?https?://[^\s/:?#]+[^\s]*|apprise:[a-z][a-z0-9+]*://\S+"
         ),
     ),
     "web address": Form(
-        "an address that begins with `https://` or `http://`", pattern(r"https?://[^\s/:?#]+\S*")
+        "an address that begins with `https://` or `http://`", url(r"https?://[^\s/:?#]+\S*")
     ),
-    "index": Form("the address of a package index", pattern(r"(?:https?|file)://\S+")),
+    "index": Form("the address of a package index", url(r"(?:https?|file)://\S+")),
     "mirror": Form(
         "an address that begins with `https://`, `http://` or `file:///`",
-        pattern(r"(?:https?://|file:///)\S+"),
+        url(r"(?:https?://|file:///)\S+"),
     ),
     "database": Form(
-        "an address such as `postgresql://shop:PASSWORD@db1/shop`", pattern(r"[a-z][a-z0-9+._-]*://\S*")
+        "an address such as `postgresql://shop:PASSWORD@db1/shop`", url(r"[a-z][a-z0-9+._-]*://\S*")
     ),
     "group": Form("letters, digits, `.`, `_` or `-`", pattern(r"[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?")),
     "inner path": Form(
@@ -172,6 +196,14 @@ FORMS = {
     ),
     "time of day": Form('a time in quotes, such as `"03:15"`', pattern(r"(?:[01]\d|2[0-3]):[0-5]\d")),
     "regex": Form("a regular expression", is_regex),
+    "json": Form("what JSON can hold, with dates and keys in quotes", is_json),
+    "redis size": Form("a size such as `512mb`, or 0", pattern(r"(?i)\d+[kmg]?b?")),
+    "duration": Form("a duration such as `12h` or `15d`", pattern(r"(?:\d+(?:ms|[smhdwy]))+")),
+    "addresses": Form(
+        "IP addresses or host names with spaces between them", pattern(r"[\w.:*%-]+(?: +[\w.:*%-]+)*")
+    ),
+    "address with port": Form("`host:port`", pattern(r"(?:[\w.-]+|\[[\w:.%]+\]):\d{1,5}")),
+    "node": Form("a node's name such as `rabbit@q1`", pattern(r"[\w-]+@[\w.:-]+")),
     "size": Form("a size such as `200MB` or `1GiB`", is_size),
     # A number without a unit would be bytes, in which no program starts.
     "memory limit": Form(

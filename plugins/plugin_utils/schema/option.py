@@ -55,6 +55,10 @@ class Option:
     secret: bool = False
     as_pairs: bool = False
     """Whether a mapping may also be a list of [key, value], as `rabbitmqctl` exports some."""
+    some_options: Mapping[str, Option] | None = None
+    """The keys whose types are known, of a mapping that may have any others."""
+    lines: bool = False
+    """Whether a text may have several lines."""
     example: str = ""
     # Roles let Ansible turn 5 into "5"; in the model an unquoted 5.10 is a mistake (it is 5.1).
     scalars: bool = False
@@ -73,6 +77,7 @@ class Option:
         } or None
         return option(
             text if isinstance(text, str) else " ".join(str(line) for line in text),
+            spec.get("default"),
             type=str(spec.get("type", "str")),
             choices=tuple(spec.get("choices", ())),
             elements=option("", type=str(elements), options=keys) if elements else None,
@@ -112,6 +117,9 @@ def read(name: str, value: Any, option: Option) -> tuple[Any, list[Fault]]:
         return [item for item, _ in pairs], [fault for _, found in pairs for fault in found]
     if option.type == "dict" and option.options is not None:
         return read_keys(name, plain, option.options)
+    if (known := option.some_options) and (plain or not option.empty):
+        found, faults = read_keys(name, {key: plain[key] for key in plain if key in known}, known)
+        return plain | found, faults
     return plain, []
 
 
@@ -156,7 +164,7 @@ def convert(value: Any, option: Option) -> Any:
     elif option.type in ("str", "path"):
         plain = value if isinstance(value, str) else _scalar(value, option)
     elif option.type in ("list", "dict"):
-        if option.as_pairs and isinstance(value, list) and all(map(_is_pair, value)):
+        if option.as_pairs and is_pairs(value):
             value = dict(value)
         wanted = (list, tuple) if option.type == "list" else Mapping
         if not isinstance(value, wanted):
@@ -164,6 +172,8 @@ def convert(value: Any, option: Option) -> Any:
         plain = list(value) if option.type == "list" else dict(value)
     else:
         plain = _number_or_truth(value, option.type)
+    if isinstance(plain, str) and ("\0" in plain or ("\n" in plain and not option.lines and not option.form)):
+        raise ValueError("must have no NUL byte" if "\0" in plain else "must be one line")
     if option.choices and plain not in option.choices and (plain or not option.empty):
         raise ValueError("must be " + " or ".join(f"`{choice}`" for choice in option.choices))
     if not option.empty and option.type in ("str", "path", "list") and not plain:
@@ -178,12 +188,15 @@ def convert(value: Any, option: Option) -> Any:
     return plain
 
 
-def _is_pair(value: object) -> bool:
-    return isinstance(value, list) and len(value) == 2 and isinstance(value[0], str)
+def is_pairs(value: object) -> bool:
+    """Whether a value is a list of [key, value], which is how `rabbitmqctl` exports some mappings."""
+    return isinstance(value, list) and all(
+        isinstance(one, list) and len(one) == 2 and isinstance(one[0], str) for one in value
+    )
 
 
 def _scalar(value: Any, option: Option) -> str:
-    if option.scalars and isinstance(value, int | float):
+    if option.scalars and isinstance(value, int | float) and not isinstance(value, bool):
         return str(value)
     if isinstance(value, list | tuple | Mapping):
         raise ValueError(f"must be {KINDS[option.type]}")
@@ -195,10 +208,10 @@ def _number_or_truth(value: Any, kind: str) -> int | float | bool:
     if kind == "bool" and text in TRUE | FALSE:
         return text in TRUE
     if kind in ("int", "float") and not isinstance(value, bool) and isinstance(value, int | float | str):
-        try:
-            return int(text) if kind == "int" else float(text)
-        except ValueError:
-            pass
+        with suppress(ValueError):
+            # No server or unit takes more than 64 bits, or `nan`.
+            if abs(found := int(text) if kind == "int" else float(text)) < 2**63:
+                return found
     raise ValueError(f"must be {KINDS[kind]}")
 
 

@@ -64,6 +64,7 @@ BACKUP = {
     "key": Option("a file on your machine with the encryption key", type="path", example="~/backup.key"),
     "command": Option(
         "a shell command that copies the backup directory, `$1`, off the host",
+        lines=True,
         secret=True,
         example="""'rsync -a "$1" nas:/backup/'""",
     ),

@@ -184,7 +184,7 @@ WORKERS = {
         " shop.wsgi, port: 8000, health: /healthz, replicas: 2}`.",
     ),
     "stack_prefetch": Setting(
-        "how many tasks each worker process reserves", 4, minimum=0, maximum=65535, scope="shared"
+        "how many tasks each worker process reserves", 4, minimum=1, maximum=65535, scope="shared"
     ),
     "stack_acknowledge": Setting(
         "whether an interrupted task is lost (early) or runs again (late); a new stack uses `early`",

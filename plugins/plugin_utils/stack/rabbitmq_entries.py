@@ -8,6 +8,7 @@ from urllib.parse import quote
 
 from ...module_utils.rabbitmq.objects import OPERATOR
 from ..schema.broker import NO_TYPE
+from ..schema.option import is_pairs
 from ..schema.value_types import Definition
 
 GENERATED = "length=32 chars=ascii_letters,digits"
@@ -88,9 +89,13 @@ def exchanges(entries: Iterable[Definition]) -> list[Definition]:
 
 def parameters(entries: Iterable[Definition]) -> list[Definition]:
     """Return the parameters; RabbitMQ 3.10 exports an operator policy's `definition` as a list of pairs."""
+
+    def has_pairs(value: Any) -> bool:
+        return isinstance(value, dict) and is_pairs(value.get("definition"))
+
     return [
         {**entry, "value": {**entry["value"], "definition": dict(entry["value"]["definition"])}}
-        if entry["component"] == OPERATOR and "definition" in entry["value"]
+        if entry["component"] == OPERATOR and has_pairs(entry["value"])
         else entry
         for entry in entries
     ]

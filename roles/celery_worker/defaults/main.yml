@@ -26,7 +26,7 @@ celery_worker_time_limit: "{{ __celery_worker_fitted.time_limit }}"
 ## Other programs
 
 # Other programs of the application, such as a web server. Each becomes the service `stack-program-NAME`; one that you take out is
-# removed. README.md explains the keys of an entry: name, command, port, socket, health, memory_limit, replicas.
+# removed. README.md explains the keys of an entry: name, command, port, socket, health, domain, memory_limit, replicas.
 celery_worker_programs: []
 
 # IP address on which `celery_worker_programs` listen.

@@ -112,6 +112,9 @@ argument_specs:
           health:
             description: URL path that answers 200 when the program works; by default it only has to listen.
             type: str
+          domain:
+            description: Host name that the health check sends in its request.
+            type: str
           memory_limit:
             description: Memory limit for each replica with its child processes, such as `2GB`. Needs systemd or containers.
             type: str

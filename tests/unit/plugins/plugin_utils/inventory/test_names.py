@@ -6,10 +6,13 @@ from typing import Any
 
 import pytest
 import yaml
+from ansible_collections.rabbitry.stack.plugins.action.preflight import load
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import role_options
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.fault import Fault
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory import variables
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import questions
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import Option, read
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.roles import take_wrong
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import STACK
 
 from rabbitry.stack.environment import ROOT
@@ -29,6 +32,7 @@ def test_the_spec_has_exactly_the_variables_of_the_inventory() -> None:
     assert set(inventory) == set(STACK)
 
 
+OF_ROLES = {name: one for role in role_options(ROOT / "roles", load).values() for name, one in role.items()}
 KNOWN, PREFIXES = questions.names({"redis": {"redis_port": Option(description="")}, "service": {}})
 
 
@@ -100,7 +104,7 @@ SPEC: dict[str, dict[str, Any]] = {
         "options": {"name": {"required": True}, "tags": {"type": "list"}},
     },
     "redis_level": {"choices": ["a", "b"]},
-    "redis_limit": {"type": "str"},
+    "redis_max_memory": {"type": "str"},
     "redis_password": {"no_log": True, "choices": ["x"]},
 }
 
@@ -122,19 +126,39 @@ SPEC: dict[str, dict[str, Any]] = {
 )
 def test_role_variables_are_read_by_their_argument_specs(name: str, value: Any, message: str) -> None:
     options = {key: Option.from_argument_spec(spec) for key, spec in SPEC.items()}
-    (fault,) = variables.read_roles({name: value}, {"redis": options})
+    (fault,) = take_wrong({name: value}, options)
     assert fault.message == message
 
 
-def test_roles_take_numbers_for_texts_as_ansible_does() -> None:
+def test_a_role_takes_a_number_for_a_size_and_nothing_where_that_is_its_default() -> None:
     options = {key: Option.from_argument_spec(spec) for key, spec in SPEC.items()}
-    good = {"redis_limit": 0.4, "redis_users": [], "redis_port": None, "redis_level": "a"}
-    assert variables.read_roles(good, {"redis": options}) == []
+    good = {"redis_max_memory": 1000, "redis_users": [], "redis_port": None, "redis_level": "a"}
+    assert take_wrong(good, options) == []
 
 
-def test_a_refused_value_is_not_refused_again_where_it_was_handed_on() -> None:
-    options = {key: Option.from_argument_spec(spec) for key, spec in SPEC.items()}
-    assert variables.read_roles({"redis_port": "x"}, {"redis": options}, refused=["x"]) == []
+@pytest.mark.parametrize(
+    ("name", "right", "wrong"),
+    [
+        ("monitoring_port", "9091", 70000),
+        ("redis_start_timeout", 5, 0),
+        ("backup_weeks", 0, -1),
+        ("redis_data_dir", "", "data"),
+        ("redis_max_memory", "2GB", "2 GiB"),
+        ("redis_max_memory", 0, None),
+        ("flower_broker_api_password", "1234", 1234),
+        ("backup_command", "cd /\nls", "a\0b"),
+        ("celery_app_index", "https://a", "https://a\nb"),
+        ("redis_certificate", {}, {"certificate": "a\nb"}),
+        ("redis_settings", {"save": ["1 2", "3 4"], "hz": 20, "appendonly": True}, {"save": {"1": 2}}),
+        ("redis_settings", {}, {"hz": "20\nport 1"}),
+        ("rabbitmq_settings", {"auth_mechanisms.1": "PLAIN"}, {"auth_mechanisms": ["PLAIN"]}),
+        ("rabbitmq_settings", {"heartbeat": 30}, {"heartbeat = 30": None}),
+        ("rabbitmq_exchanges", [{"vhost": "/", "name": "a", "more": 1}], [{"name": "a"}]),
+    ],
+)
+def test_a_roles_variable_has_the_bounds_and_forms_of_its_reader(name: str, right: Any, wrong: Any) -> None:
+    assert take_wrong({name: right}, OF_ROLES) == []
+    assert name in take_wrong(values := {name: wrong}, OF_ROLES)[0].message and values == {}
 
 
 def test_every_example_of_the_spec_is_a_good_value() -> None:

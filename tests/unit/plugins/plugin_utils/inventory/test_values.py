@@ -98,7 +98,7 @@ from tests.unit.shared.stack.healthy_model import FILE, faults_of, worker
         ({"stack_longest_task": 10**6}, "`1000000` and must be from 0 to 604800", "stack_longest_task: 300"),
         ({"stack_disk_free_limit": "lots"}, "must be a size such as `200MB`", "stack_disk_free_limit: 200MB"),
         ({"stack_memory_high_watermark": "x"}, "share of the memory from 0 to 1", "watermark: 0.4"),
-        ({"stack_prefetch": -1}, "`-1` and must be from 0 to 65535", "stack_prefetch: 4"),
+        ({"stack_prefetch": -1}, "`-1` and must be from 1 to 65535", "stack_prefetch: 4"),
         ({"stack_open_files": 10}, "`10` and must be from 1024 to", "stack_open_files: 65536"),
         ({"stack_env": "a/b"}, "`a/b` and must be letters, digits", "stack_env: local"),
         (

@@ -1,51 +1,32 @@
-"""The entries of RabbitMQ's own exports work as they are. Those in exports/ are of throwaway brokers."""
+"""The entries of RabbitMQ's own exports work as they are."""
 
 from __future__ import annotations
 
-import json
-from pathlib import Path
-
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions, objects
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.broker import check_policies
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.make import as_variable
 
+from tests.support.exports import EXPORTS, pasted
 from tests.unit.shared.stack.healthy_model import faults_of
 from tests.unit.shared.stack.plans import planned
 
-EXPORTS = {path.stem: json.loads(path.read_text()) for path in Path(__file__).with_name("exports").iterdir()}
 HASH = EXPORTS["4.2.5-api"]["users"][0]["password_hash"]
-
-
-def pasted(export: dict) -> dict:
-    """The variables for an export, as docs/reference/broker-objects.md says."""
-    rights = ("permissions", "topic_permissions")
-    users = [
-        user | {kind: [one for one in export[kind] if one["user"] == user["name"]] for kind in rights}
-        for user in export["users"]
-        if user["name"] != "guest"
-    ]
-    queues = [{"type": "classic", **queue} for queue in export["queues"]]
-    same = ("vhosts", "exchanges", "bindings", "policies", "parameters")
-    lists = {
-        "operator_policies": [],
-        "users": users,
-        "extra_queues": queues,
-        **{kind: export[kind] for kind in same},
-    }
-    return {f"stack_{name}": entries for name, entries in lists.items()}
 
 
 @pytest.mark.parametrize("name", sorted(EXPORTS))
 def test_an_export_is_declared_as_it_was(name: str) -> None:
     variables, export = pasted(EXPORTS[name]), EXPORTS[name]
-    assert faults_of(variables) == []
+    # RabbitMQ 4.3 refuses a permission for an exchange that does not exist; older ones keep it.
+    left_over = [one for one in export["topic_permissions"] if one["exchange"] == "gone"]
+    assert ["the exchange `gone`" in one.message for one in faults_of(variables)] == [True] * len(left_over)
     plan = planned(**variables)
     there = objects.objects(objects.document(as_variable(plan.rabbitmq)))
     # Only the management API exports each object in the form in which it is compared.
     was = objects.objects(EXPORTS[name.replace("ctl", "api")])
     assert was.pop("vhosts").keys() <= there["vhosts"].keys()
     for kind, entries in was.items():
-        wanted = {key: facts for key, facts in entries.items() if "guest" not in key}
+        wanted = {key: facts for key, facts in entries.items() if not {"guest", "amq.rabbitmq.log"} & {*key}}
         assert {key: there[kind].get(key) for key in wanted} == wanted
     assert not any(key[1].startswith("amq.") for key in there["exchanges"])
     assert not any(secret.startswith("user/") for secret in plan.accounts.secrets)
@@ -53,6 +34,27 @@ def test_an_export_is_declared_as_it_was(name: str) -> None:
     assert objects.password_matches(billing["password_hash"], "old secret", billing["algorithm"])
     (vhost,) = (one for one in plan.rabbitmq.vhosts if one["name"] == "billing")
     assert vhost.get("tags") == (["production", "eu"] if "metadata" in export["vhosts"][0] else None)
+
+
+@pytest.mark.parametrize(
+    ("export", "release", "refused"),
+    [("3.10.8", "3.10.8-1", 0), ("3.10.8", "", 0), ("3.10.8", "4.0.5-6", 2), ("4.3.6", "3.10.8", 0)],
+)
+def test_a_policy_for_mirrors_is_refused_where_there_are_none(export, release, refused) -> None:
+    faults = list(check_policies(pasted(EXPORTS[f"{export}-api"]), release, "web1"))
+    assert ["`ha-mode`" in one.message and "4.0.5 on host web1" in one.message for one in faults] == [
+        True
+    ] * refused
+
+
+def test_a_number_of_a_policy_may_come_as_text_and_must_be_one() -> None:
+    policy = {"name": "a", "pattern": "", "definition": {"max-length": "5000", "of-a-plugin": "7"}}
+    assert planned(stack_policies=[policy]).rabbitmq.policies[-1]["definition"] == {
+        "max-length": 5000,
+        "of-a-plugin": "7",
+    }
+    (fault,) = faults_of({"stack_policies": [policy | {"definition": {"message-ttl": "1h"}}]})
+    assert "`stack_policies[0].definition.message-ttl` is `1h` and must be a whole number" in fault.message
 
 
 @pytest.mark.parametrize(
