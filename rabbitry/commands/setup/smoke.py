@@ -105,8 +105,8 @@ def _tell(result: CheckResult, earlier: list[CheckResult]) -> None:
     mark, colour = ("+", "green") if result.passed else ("x", "red") if result.tried else ("-", "dim")
     took = f"{result.seconds:.2f} s" if result.tried else "not tried"
     title = report.wrapped(f"  {report.paint(mark, colour)} {result.title}", TIME)
-    gap = min(report.width(), WIDEST) - TIME - terminal_text.columns(title.rpartition("\n")[2])
-    report.foreign(title + " " * gap + took.rjust(TIME))
+    room = min(report.width(), WIDEST) - terminal_text.columns(title.rpartition("\n")[2])
+    report.foreign(title + took.rjust(max(room, TIME)))
     if result.remark:
         report.line(f"      {result.remark}")
     if not result.passed and result.cause and not is_known:
