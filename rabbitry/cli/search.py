@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import math
 import re
+import sqlite3
 from collections.abc import Iterator, Sequence
+from contextlib import closing
 from dataclasses import dataclass
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import FOLDER
@@ -18,17 +19,24 @@ from rabbitry.installation import PRODUCT
 MOST_PAGES = 8
 # A word of at most so many letters is not found as the beginning of another, such as `ci` in `circular`.
 SHORT = 3
-# The characters of a line that are shown before and after a word that was found.
-BEFORE, AFTER = 50, 110
-# What a word counts in a page's name or title and in a heading; in the text it counts about 1.
-IN_TITLE, IN_HEADING, AS_PHRASE, IN_GUIDE = 4, 3, 4, 1.5
+# The words of a question that say nothing about its subject.
+FILLERS = re.compile(r"(?i)a|an|are|can|do|does|how|i|is|my|of|the|to|what|where|why")
+# What a section counts, by the folder of its page; a known problem or a role counts 1.
+WEIGHTS = {"": 1.8, "reference": 1.3}
+# SQLite reduces each word to its stem. `joined` has `maxmemory` for a name such as `redis_max_memory`.
+TABLE = (
+    "create virtual table sections using fts5(page unindexed, title, heading, body, joined, tokenize=porter)"
+)
+# A word counts most in a heading, then in the page's title.
+QUERY = """select -bm25(sections, 0, 3, 6, 1, 1), page, title, heading, snippet(sections, 3, '', '', '…', 28)
+    from sections where sections match ?"""
 SECTION = re.compile(r"(?m)^(?=##+ )")
-MARKUP = re.compile(r"\]\([^)]*\)|\[(?=[^][]*\]\()|\*\*|<!--.*-->|^(?:#+|-|\|) | \|$", re.M)
+MARKUP = re.compile(r"\]\([^)]*\)|\[(?=[^][]*\]\()|\*\*|<!--.*-->|^(?:#+|-|\|) | \|$|^```.*|^\| ---.*", re.M)
 
 
 @dataclass(frozen=True)
 class Hit:
-    """A page's best section. `page` is what `help` takes, and `line` has most of the words."""
+    """A page's best section. `page` is what `help` takes, and `line` is an excerpt with the words."""
 
     score: float
     page: str
@@ -37,23 +45,22 @@ class Hit:
 
 
 def find(query: str) -> list[Hit]:
-    """The pages with a section that has each word of `query`, also as a word's beginning; the best first."""
-    if not (words := re.findall(r"\w+", query)):
+    """The pages with a section that has each word of `query`, in any form; the best first."""
+    words = [word for word in re.findall(r"\w+", query) if not FILLERS.fullmatch(word)]
+    terms = " ".join(f'"{word}"' if len(word) <= SHORT else f'"{word}"*' for word in words)
+    if not terms:
         return []
-    forms = [rf"(?<![^\W_]){word}" + (r"(?![^\W_])" if len(word) <= SHORT else "") for word in words]
-    patterns = [re.compile(form, re.I) for form in forms]
-    phrase = re.compile(r"\W+".join(forms), re.I)
-    best = (
-        max(_hits(name, text, patterns, phrase), key=lambda hit: hit.score, default=None)
-        for name, text in _pages()
-    )
-    return sorted(filter(None, best), key=lambda hit: -hit.score)
+    with closing(sqlite3.connect(":memory:")) as index:
+        index.execute(TABLE)
+        index.executemany("insert into sections values (?, ?, ?, ?, ?)", _sections())
+        hits = sorted((_hit(*row) for row in index.execute(QUERY, [terms])), key=lambda hit: hit.score)
+    return sorted({hit.page: hit for hit in hits}.values(), key=lambda hit: -hit.score)
 
 
 def _pages() -> Iterator[tuple[str, str]]:
     """Yield (name, text) of each page for users."""
     for name, path in help_text.manual().items():
-        if not name.startswith("contributing/"):
+        if not name.startswith(("contributing/", "reference/README")):
             yield name, path.read_text(encoding="utf-8")
     for path in sorted((PRODUCT / FOLDER).glob("*/*/README.md")):
         # The front matter has the error messages, also those that the page does not quote.
@@ -62,34 +69,20 @@ def _pages() -> Iterator[tuple[str, str]]:
         yield pages.slug_of(str(path)), f"{text}\n## What you see\n{symptoms}"
 
 
-def _hits(name: str, text: str, words: Sequence[re.Pattern[str]], phrase: re.Pattern[str]) -> Iterator[Hit]:
-    if not all(word.search(text) for word in words):
-        return
-    title = re.findall(r"(?m)^# (.*)", text)[0]
-    for section in SECTION.split(text):
-        heading, _, body = MARKUP.sub("", section).strip().partition("\n")
-        counts = [len(word.findall(f"{title}\n{heading}\n{body}")) for word in words]
-        if not all(counts):
-            continue
-        score = sum(map(math.log1p, counts)) + (0 if "/" in name else IN_GUIDE)
-        score += sum(IN_TITLE for word in words if word.search(f"{name} {title}"))
-        score += sum(IN_HEADING for word in words if heading != title and word.search(heading))
-        score += AS_PHRASE * len(words) if words[1:] and phrase.search(section) else 0
-        line = max(
-            body.strip().split("\n"),
-            key=lambda line: (bool(phrase.search(line)), sum(bool(word.search(line)) for word in words)),
-        )
-        place = title if heading == title or not name.endswith(".md") else f"{title}: {heading}"
-        yield Hit(score, name, place, _excerpt(line, [phrase, *words]))
+def _sections() -> Iterator[tuple[str, str, str, str, str]]:
+    """Yield the rows of the index."""
+    for name, text in _pages():
+        title = re.findall(r"(?m)^# (.*)", text)[0]
+        for section in SECTION.split(text):
+            heading, _, body = MARKUP.sub("", section).strip().partition("\n")
+            pairs = re.findall(r"(?<![a-z])(?=([a-z]+)_([a-z]+))", section)
+            yield name, title, heading, body, " ".join(map("".join, pairs))
 
 
-def _excerpt(line: str, patterns: Sequence[re.Pattern[str]]) -> str:
-    """The whole words around the first of the `patterns` that `line` has."""
-    at = next((found.start() for pattern in patterns if (found := pattern.search(line))), 0)
-    words = list(terminal_text.WORD.finditer(line))
-    near = [word for word in words if word.end() > at - BEFORE and word.start() < at + AFTER]
-    before, after = "" if near[:1] == words[:1] else "… ", "" if near[-1:] == words[-1:] else " …"
-    return before + "".join(word[0] for word in near).strip() + after
+def _hit(score: float, page: str, title: str, heading: str, excerpt: str) -> Hit:
+    """A hit that is named after its page; the headings of a known problem would add nothing."""
+    place = title if heading == title or not page.endswith(".md") else f"{title}: {heading}"
+    return Hit(score * WEIGHTS.get(page.rpartition("/")[0], 1), page, place, " ".join(excerpt.split()))
 
 
 def command_for(page: str) -> str:
