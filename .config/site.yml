@@ -2,7 +2,13 @@
 site_name: Rabbitry
 docs_dir: pages
 site_dir: html
+extra_css: [site.css]
+extra_javascript: [site.js]
+# Zensical's own search cannot prefer the guides, so .config/site/main.html has Pagefind.
+plugins:
+  - search: {enabled: false}
 theme:
+  custom_dir: theme
   # The stock fonts would be loaded from Google.
   font: false
   features:
