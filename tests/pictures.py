@@ -1,4 +1,4 @@
-"""Makes README's two pictures from a real stack in a test host; it takes Docker and 5 minutes."""
+"""Makes the manual's two pictures from a real stack in a test host; it takes Docker and 5 minutes."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ SOURCE, MAIL_SERVER = "/srv/shop", "/srv/mail_server.py"
 PICTURED = ROOT / "tests/support/pictured"
 VARIABLES = "~/.local/share/rabbitry/inventory/group_vars/local.yml"
 COMMIT = "git add -A && git -c user.name=ann -c user.email=ann@example.org commit -q -m Shop"
-COLUMNS, MINUTE = 100, 60
+COLUMNS, MINUTE = 90, 60
 CELERYS_FRAMES = re.compile(r"(?m)(?:^    File .*/site-packages/celery/.*\n(?:      .*\n)*)+")
 ERASE_LINE = "\x1b[2K"
 USER = "ann"
@@ -58,11 +58,11 @@ def let_customers_in(host: Host) -> None:
     pause(MINUTE, "the first release works")
 
 
-def screen(host: Host, command: str, code: int) -> str:
+def screen(host: Host, command: str, code: int, user: str = USER, folder: str = SOURCE) -> str:
     """What stays on a terminal after a command that ends with `code`, below the line that was typed."""
     typed = ["script", "--quiet", "--return", "--command", f"stty cols {COLUMNS}; {command}", "/dev/null"]
-    terminal = {**OF_USER, "TERM": "xterm"}
-    result = host.run(typed, user=USER, cwd=SOURCE, env=terminal, check=False, seconds=5 * MINUTE)
+    terminal = {**(OF_USER if user == USER else ENVIRONMENT), "TERM": "xterm"}
+    result = host.run(typed, user=user, cwd=folder, env=terminal, check=False, seconds=5 * MINUTE)
     assert result.rc == code and "site-packages/ansible_collections" not in result.out, result.out
     lines = [f"$ {command}"]
     for line in result.out.replace("\r", "").split("\n"):
@@ -95,9 +95,11 @@ def draw(name: str, text: str) -> None:
 
 def main() -> None:
     with Checkout.fresh("pictures") as checkout:
+        checkout.inv("up", seconds=10 * MINUTE)
+        draw("smoke", screen(checkout.host, "./inv smoke", 0, "root", CLONE))
+        checkout.inv("destroy", "--yes", seconds=5 * MINUTE)
         install_for_user(checkout)
         open_shop(checkout.host)
-        draw("smoke", screen(checkout.host, "rabbitry smoke", 0))
         let_customers_in(checkout.host)
         draw("deploy", rolled_back(checkout.host))
 

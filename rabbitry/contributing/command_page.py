@@ -37,22 +37,21 @@ Add one line to your shell's startup file:
 Tab then completes commands, options, environments, hosts, services, queues and task names. It contacts
 no host, so the task names are those that the last `up`, `deploy` or `call` saved.
 """
-TABLE = "| option | |\n| --- | --- |\n"
 
 
 def page() -> str:
     """Return the text of the page, which lists each command with its options."""
     commands = [one for one in vars(importlib.import_module(TASKS)).values() if isinstance(one, Command)]
     common = {line["help"] for line in OPTION.finditer(CHOOSING + WITHOUT + ALL)}
-    head = HEAD + _table(OPTION.finditer(CHOOSING))
+    head = HEAD + _options(OPTION.finditer(CHOOSING))
     for line in OPTION.finditer(WITHOUT + ALL):
         names = [one.name for one in commands if line["help"] in one.option_help.values()]
-        head += f"| `--{line['name']}` | {line['help']} (only for {listed(names)}) |\n"
+        head += f"- `--{line['name']}`: {line['help']} (only for {listed(names)})\n"
     text = ""
     for name, command in sorted((one.name, one) for one in commands):
         own = [line for line in command.option_lines.values() if line["help"] not in common]
         text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', command.text).strip()}\n"
-        text += f"\n{_table(own)}" if own else ""
+        text += f"\n{_options(own)}" if own else ""
         text += _smoke_checks() if name == "smoke" else ""
     return head + CALL.sub("rabbitry", text) + COMPLETION
 
@@ -70,9 +69,9 @@ def _smoke_checks() -> str:
     return text
 
 
-def _table(lines: Iterable[re.Match[str]]) -> str:
-    text = TABLE
+def _options(lines: Iterable[re.Match[str]]) -> str:
+    text = ""
     for line in lines:
         letter = f", `-{line['letter']}`" if line["letter"] else ""
-        text += f"| `--{line['name']}`{letter} | {' '.join(line['help'].split())} |\n"
+        text += f"- `--{line['name']}`{letter}: {' '.join(line['help'].split())}\n"
     return text

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import posixpath
+import re
 from collections.abc import Iterator
 
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.projects import URLS
@@ -25,6 +27,7 @@ TYPES = {
     "dict": "mapping",
     "raw": "any",
 }
+PATH = re.compile(r"(?<![\w/])(?:docs|roles)/[\w/-]+\.md")
 GENERATED = "generated"
 SHARED = "projects.md#several-projects-on-one-machine"
 HEAD = f"""# Variables
@@ -32,54 +35,51 @@ HEAD = f"""# Variables
 <!-- Written by `./inv render` from plugins/plugin_utils/schema/; edit that. -->
 
 You configure a stack with these YAML variables. After you change one, run `rabbitry up`. If a
-value is invalid, `up` stops before it changes anything. The last column names the variable's file:
+value is invalid, `up` stops before it changes anything.
 
-| file | where to set the variable |
-| --- | --- |
-| settings | in `.rabbitry/settings.yml`. You can override the value in an environment's file |
-| environment | under `vars` in `.rabbitry/ENV.yml`, or for `local` in [that stack's folder]({SHARED}) |
-| vault | in the environment's [encrypted vault file](../tls.md#keep-your-own-secrets) |
-
-In the vault file, `secret_environment` adds secret variables to `stack_app_environment`.
+Write a variable under `vars` in `.rabbitry/ENV.yml`, or for `local` in [that stack's folder]({SHARED}).
+One that is marked `settings.yml` belongs into that file, and an environment's file can override it.
+One that is marked "vault" belongs into [the file for secrets](../tls.md#keep-your-own-secrets), where
+`secret_environment` also adds secret variables to `stack_app_environment`.
 
 If you use a [team's folder](../team.md), set all variables in `inventory/group_vars/` instead.
 For each group or host, Ansible reads only the first of `NAME` (a file or a folder), `NAME.yml`,
 `NAME.yaml` and `NAME.json`. Commands write into that one, and `up` warns of the others.
 
-A row that begins with a dot describes an option inside the variable above it. Options in bold are required.
-
+A variable without a default is empty. Options in bold are required.
 Where a default is "computed", [stack.yml](../../{MODEL}) shows how Rabbitry computes it.
 
 In an environment's file, you can also set the variables of Rabbitry's Ansible roles, such as
 `rabbitmq_settings` and `redis_max_memory`. [Each role's README](ansible.md#one-role-alone) lists them.
 """
-TABLE = "| variable | meaning | type | default | file |\n| --- | --- | --- | --- | --- |\n"
 
 
 def page() -> str:
     """Return the text of the page, which lists the variables by their chapters."""
-    text = HEAD
+    text = ""
     for chapter in CHAPTERS:
-        text += "\n\n".join(filter(None, (f"\n## {chapter.title}", chapter.introduction, TABLE)))
-        text += "".join(_rows(name, setting) for name, setting in chapter.settings.items())
-    return text
+        text += "\n\n".join(filter(None, (f"\n## {chapter.title}", chapter.introduction))) + "\n"
+        text += "".join(_section(name, setting) for name, setting in chapter.settings.items())
+    return HEAD + PATH.sub(_link, text).replace("./inv ", "rabbitry ")
 
 
-def _rows(name: str, setting: Setting) -> str:
-    """Return the row of a variable, and those of its keys."""
-    default = _default(setting.default)
-    # The keys of the broker's objects are RabbitMQ's own, and need no description.
-    keys = _keys_inline(setting) if name in OBJECTS else ""
-    about = f"{setting.description}: {keys}" if keys else setting.description
-    more = setting.more.replace("./inv ", "rabbitry ").removesuffix(".")
-    row = _row(name, f"{about}. {more}" if more else about, _type(setting), default, _file(name, default))
-    # An application's keys are the variables of the same names.
-    return row if keys or name == "stack_apps" else row + "".join(_key_rows("", setting))
+def _link(path: re.Match[str]) -> str:
+    return f"[{path[0].removeprefix('docs/')}]({posixpath.relpath(path[0], posixpath.dirname(PAGE))})"
 
 
-def _row(name: str, about: str, *more: str) -> str:
-    cells = (f"`{name}`", about.replace("|", r"\|"), *more)
-    return f"| {' | '.join(cells)} |\n"
+def _section(name: str, setting: Setting) -> str:
+    """Return a variable's heading, its type, default and file, its meaning and its keys."""
+    facts = "; ".join(filter(None, (_facts(setting), _file(name, _default(setting.default)))))
+    about = ". ".join(filter(None, (setting.description, setting.more.removesuffix("."))))
+    text = f"\n### `{name}`\n\n*{facts}*\n\n{about[0].upper()}{about[1:]}.\n"
+    # The keys of the broker's objects are RabbitMQ's own, and those of an application are the variables.
+    keys = f"Keys: {_keys_inline(setting)}.\n" if name in OBJECTS else "".join(_key_items("", setting))
+    return f"{text}\n{keys}" if keys and name != "stack_apps" else text
+
+
+def _facts(option: Option) -> str:
+    default = _default(option.default)
+    return f"{_type(option)}; default: {default}" if default else _type(option)
 
 
 def _keys_inline(option: Option) -> str:
@@ -87,20 +87,19 @@ def _keys_inline(option: Option) -> str:
     keys = []
     for key, inner in ((option.elements or option).options or {}).items():
         kind = _keys_inline(inner) or _type(inner)
-        keys.append(
-            (f"**`{key}`**" if inner.required else f"`{key}`")
-            + ("" if kind == TYPES["str"] else f" ({kind})")
-        )
+        keys.append(_key(key, inner) + ("" if kind == TYPES["str"] else f" ({kind})"))
     return ", ".join(keys)
 
 
-def _key_rows(above: str, option: Option) -> Iterator[str]:
-    """Yield a table row for each key that a mapping, or each entry of a list, may have."""
+def _key_items(indent: str, option: Option) -> Iterator[str]:
+    """Yield an item of a list for each key that a mapping, or each entry of a list, may have."""
     for key, inner in ((option.elements or option).options or {}).items():
-        default = [] if inner.default in (None, ()) else [_default(inner.default)]
-        last = ["required"] if inner.required else default
-        yield _row(f"{above}.{key}", inner.description, _type(inner), *last)
-        yield from _key_rows(f"{above}.{key}", inner)
+        yield f"{indent}- {_key(key, inner)} ({_facts(inner)}): {inner.description}\n"
+        yield from _key_items(f"{indent}    ", inner)
+
+
+def _key(name: str, option: Option) -> str:
+    return f"**`{name}`**" if option.required else f"`{name}`"
 
 
 def _type(option: Option) -> str:
@@ -114,26 +113,27 @@ def _type(option: Option) -> str:
     if option.type == "raw" and option.form:
         return FORMS[option.form].description
     if option.elements and not option.elements.options:
-        return f"list, each item: {_type(option.elements)}"
+        item = _type(option.elements)
+        return "list of texts" if item == TYPES["str"] else f"list, each item: {item}"
     return TYPES[option.type]
 
 
 def _file(name: str, default: str) -> str:
-    """Return the word for the file in which a project writes the variable."""
+    """Return the file in which a project writes the variable; "" for the environment's."""
     if name in URLS:
-        return "none: Rabbitry sets it, for use in your templates"
+        return "Rabbitry sets it, for use in your templates"
     if default == GENERATED or name == DATABASE:
         return "vault"
-    return "settings" if name in DECISIONS.values() else "environment"
+    return "`settings.yml`" if name in DECISIONS.values() else ""
 
 
 def _default(value: object) -> str:
-    """Format a variable's default for the table; one that Ansible works out is `computed` or `generated`."""
+    """Format a variable's default; one that Ansible works out is `computed` or `generated`."""
     text = str(value)
     if "builtin.password" in text:
         return GENERATED
     if "{{" in text:
         return "computed"
-    if value in ("", [], {}):
-        return "empty"
+    if value in (None, "", (), [], {}):
+        return ""
     return f"`{text.lower() if isinstance(value, bool) else text.replace(chr(39), '')}`"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import fields
 from itertools import groupby
 from pathlib import Path
@@ -109,13 +109,7 @@ def block(options: Mapping[str, Variable], examples: str = "") -> str:
 
 def releases(table: Mapping[str, Any]) -> str:
     """Return the Markdown page of supported software releases; `table` is the content of supported.json."""
-    rows = [
-        f"| {name} | {_range(row['from'], following['from'] if following else '')} | "
-        f"{STATES.get(row['state'], row['state'])}{_note(row)} |\n"
-        for name, known in table["releases"].items()
-        for row, following in zip(known, [*known[1:], None], strict=True)
-        if row["state"] != "unknown"
-    ]
+    rows = [f"- **{name}**\n{''.join(_states(known))}" for name, known in table["releases"].items()]
     pins = [
         f"| {pin['what']} | {pin['release']} | {pin['ends']} | {pin.get('kept', '')} |\n"
         for pin in table["pins"]
@@ -123,10 +117,10 @@ def releases(table: Mapping[str, Any]) -> str:
     opens = [f"| {series} | {', '.join(older)} |\n" for series, older in OPENS.items()]
     return (
         f"# Supported versions\n\n<!-- Written by `./inv render` from {TABLE}; edit that. -->\n\n"
-        "`up` accepts newer versions than the listed ones, except where the table says otherwise. For an "
+        "`up` accepts newer versions than the listed ones, except where the list says otherwise. For an "
         "operating system, RabbitMQ or Redis, it then prints a note. It refuses Celery before 5.2, and "
         "unrelated systems, such as Arch, openSUSE and Alpine.\n\n"
-        f"| software | versions | status |\n| --- | --- | --- |\n{''.join(rows)}\n"
+        f"## Linux distributions, macOS and servers\n\n{''.join(rows)}\n"
         f"{OTHER_SYSTEMS}\n"
         "## Pinned versions\n\nRabbitry pins the following versions. `doctor` warns you if you use one "
         "that no longer receives bug fixes. Packages from your Linux distribution are not listed, because "
@@ -139,6 +133,14 @@ def releases(table: Mapping[str, Any]) -> str:
         "For any upgrade that is not in this table, use `rabbitry rebuild`."
         f"\n\n| RabbitMQ | can open the data of |\n| --- | --- |\n{''.join(opens)}"
     )
+
+
+def _states(known: list[Mapping[str, str]]) -> Iterator[str]:
+    """Yield a line for each range of a software's versions with what is known of it."""
+    for row, beyond in zip(known, [*(row["from"] for row in known[1:]), ""], strict=True):
+        if row["state"] != "unknown":
+            state = STATES.get(row["state"], row["state"])
+            yield f"    - {_range(row['from'], beyond)}: {state}{_note(row)}\n"
 
 
 def erlang_versions(rows: Iterable[Mapping[str, str]]) -> str:
@@ -235,18 +237,11 @@ MARKS = {"automatic": "`fix --all`", "asked": "`fix SLUG`", "by hand": "by hand"
 
 
 def index(known: Mapping[str, Entry]) -> str:
-    """Return the text of troubleshooting/README.md: a table of known problems for each service, then every
-    symptom with a link to its problem.
-    """
+    """Return the text of troubleshooting/README.md: a table of known problems for each service."""
     parts = [INDEX_HEAD]
     for service, group in groupby(known.values(), key=lambda entry: entry.slug.partition("/")[0]):
         parts.append(f"\n## {service}\n\n| Problem | Fixed by |\n| --- | --- |\n")
         parts += [f"| [{one.title}]({one.slug}/README.md) | {MARKS[one.fix]} |\n" for one in group]
-    parts.append("\n## By what is printed\n\n`…` stands for what varies.\n\n")
-    pairs = [(symptom, entry) for entry in known.values() for symptom in entry.symptoms]
-    for symptom, entry in sorted(pairs, key=_by_text):
-        printed = " ".join(symptom.split()).replace("`", "'")
-        parts.append(f"- `{printed}` [{entry.slug}]({entry.slug}/README.md)\n")
     return "".join(parts)
 
 
@@ -257,7 +252,3 @@ def known_problems(known: Mapping[str, Entry]) -> str:
         for entry in known.values()
     )
     return KNOWN_HEAD + "".join(f"    Problem({row}),\n" for row in rows) + ")\n"
-
-
-def _by_text(pair: tuple[str, Entry]) -> tuple[str, str]:
-    return pair[0].lower().lstrip("[({<'\"*# "), pair[1].slug

@@ -77,12 +77,12 @@ def test_a_guide_links_a_command_where_its_text_first_names_it(guide: Path) -> N
     assert [name for name in commands if first.get(name) == ""] == [], "link to reference/commands.md"
 
 
-def test_only_the_page_on_upgrading_tells_of_earlier_versions() -> None:
+def test_only_the_changelog_tells_of_earlier_versions() -> None:
     history = re.compile(r"(?i)\b(?:rabbitry|release|version) [01]\.\d|earlier versions?\b")
-    assert [str(page) for page in PAGES if history.search(text(page))] == ["docs/upgrading.md"]
+    assert [str(page) for page in PAGES if history.search(text(page))] == []
 
 
 def test_the_commands_page_has_shared_options_and_whole_sentences() -> None:
     page = text("docs/reference/commands.md")
-    assert re.search(r"(?m)^\| `--without` \| .*`deploy`", page)
-    assert re.findall(r"(?m)^\| `--.*[,;:] \|$", page) == []
+    assert re.search(r"(?m)^- `--without`: .*`deploy`", page)
+    assert re.findall(r"(?m)^- `--.*[,;:]$", page) == []

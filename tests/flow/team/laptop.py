@@ -154,7 +154,7 @@ class Laptop:
         self.dev = None
 
 
-def shop(broker: str, backend: str) -> dict[str, str]:
+def shop(broker: str | None, backend: str | None) -> dict[str, str]:
     """The files of the README's project, with these addresses in its code."""
     tasks = f"""\
 from celery import Celery

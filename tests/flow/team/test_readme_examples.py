@@ -1,4 +1,4 @@
-"""README's examples, and the tutorials' code that it leads to, do what it says for an ordinary user."""
+"""What README's prose says, and the tutorials' code that it leads to, works for an ordinary user."""
 
 from __future__ import annotations
 
@@ -71,30 +71,6 @@ def test_a_refused_guest_leads_to_the_default_logins(host: Host, shell: Shell) -
     assert "hint: ./inv up --default-logins" in shell.type("./inv doctor").text
 
 
-def test_up_creates_the_vhost_and_its_user(host: Host, shell: Shell) -> None:
-    lines = example("README.md", "A vhost and its user")
-    host.write(f"{CLONE}/{lines.split()[1]}", lines)
-    host.run(["chown", "dev:", f"{CLONE}/{lines.split()[1]}"])
-    shell.type("./inv up")
-    password = shell.type("./inv secrets user/analyst").text.split()[-1]
-    host.run("rabbitmqctl authenticate_user analyst", stdin=f"{password}\n")
-    permissions = host.run("rabbitmqctl -s list_user_permissions analyst").out
-    assert permissions.split() == ["reports", ".*", ".*", ".*"]
-
-
-def test_doctor_and_fix_put_the_command_on_path(host: Host, shell: Shell) -> None:
-    def at_login(command: str) -> str:
-        return host.run(f"su - dev -c '{command}' 2>&1", check=False).out
-
-    host.run("rm /etc/profile.d/rabbitry.sh")
-    steps = [step.splitlines() for step in example("README.md", "Command not found").split("$ ")[1:]]
-    (command, error), (doctor, *finding, _), (fix,) = steps
-    assert error.partition("bash: ")[2] in at_login(command)
-    assert " ".join(" ".join(finding).split()) in " ".join(shell.type(doctor, check=False).text.split())
-    shell.type(fix, answers=["y"])
-    assert at_login("command -v rabbitmqctl").strip() == "/usr/sbin/rabbitmqctl"
-
-
 def test_fix_permissions_restores_an_owner(host: Host, shell: Shell) -> None:
     host.run("chown root: /var/lib/redis")
     shell.type("./inv fix permissions", answers=["y"])
@@ -139,8 +115,3 @@ def test_a_tutorials_code_runs_by_the_page_that_readme_names(host: Host, shell: 
             program.press("\x03")
             program.ends()
     shell.type(f"deactivate && cd {CLONE}")
-
-
-def test_destroy_removes_the_stack(host: Host, shell: Shell) -> None:
-    shell.type("./inv destroy", answers=["y"])
-    assert not host.exists("/usr/sbin/rabbitmqctl")

@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from tests.support.checkout import CLONE, ORIGIN, Checkout
+from tests.support.checkout import ORIGIN, Checkout
 from tests.support.hosts import Host
 from tests.support.repository import readme_lines
 from tests.support.snapshot import Snapshot
@@ -42,17 +42,6 @@ def type_the_lines(host: Host, shell: Shell, clone: str) -> None:
     assert files.changes_to(Snapshot.of(host, clone, *CHANGING), *parts) == []
     assert stack() == before
     shell.type(smoke)
-
-
-class TestDebian12:
-    def test_as_root(self) -> None:
-        host = Host.start("bookworm", "systemd", label="readme")
-        try:
-            Checkout.clone_into(host)
-            with Shell.of(host, "root") as shell:
-                type_the_lines(host, shell, CLONE)
-        finally:
-            host.remove()
 
 
 class TestDebian13:

@@ -107,9 +107,11 @@ def test_a_patch_whose_target_has_moved_is_left_out_with_a_warning(found, name):
 
 def test_each_patch_has_a_scene_and_a_row_of_the_manual_with_its_versions():
     patches = runpy.run_path(str(LIB / "rabbitry_patches.py"))["PATCHES"]
-    page = (ROOT / "docs/reference/celery-patches.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/contributing/celery-patches.md").read_text(encoding="utf-8")
     rows = dict(re.findall(r"^\| `(\w+)` \| ([^|]+) \|", page, re.MULTILINE))
     assert patches.keys() == FAULTS.keys() == rows.keys()
+    manual = (ROOT / "docs/reference/celery-patches.md").read_text(encoding="utf-8")
+    assert [name for name in patches if f"`{name}`" not in manual] == []
     for name, patch in patches.items():
         since, before = (".".join(map(str, version or ())) for version in (patch.since, patch.before))
         assert rows[name] == f"{patch.package} from {since}" + (f", before {before}" if before else "")
