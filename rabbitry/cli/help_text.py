@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import difflib
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 from invoke.parser.argument import Argument
 
 from rabbitry.cli.completion import NAME
@@ -60,10 +60,9 @@ def page(name: str) -> Path:
     pages, name = manual(), name.removeprefix("docs/")
     if path := pages.get(name) or pages.get(f"reference/{name}"):
         return path
-    (nearest,) = difflib.get_close_matches(name, pages, 1, cutoff=0)
-    raise StackError(
-        f"the manual has no page `{name}`; known: {listed(list(pages))}", f"./inv help {nearest}"
-    )
+    near = slips.meant(name, pages) or slips.meant(f"reference/{name}", pages)
+    message = f"the manual has no page `{name}`; known: {listed(list(pages))}"
+    raise StackError(message, f"./inv help {near}" if near else "./inv --help")
 
 
 def of_command(name: str, text: str, options: Sequence[Argument], bare: str = "") -> str:
