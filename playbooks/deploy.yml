@@ -49,7 +49,7 @@
 
 # The command has a last check of its own, which sees these runs too.
 - name: Verdict
-  hosts: "{{ '!all' if rabbitry_run is defined else 'workers' }}"
+  hosts: "{{ 'workers:!rabbitry_stopped' | rabbitry.stack.known_groups(groups) if not lookup('ansible.builtin.env', 'RABBITRY_BY_COMMAND') else '!all' }}"
   gather_facts: false
   tasks:
     - name: Check whether any task has succeeded
@@ -63,7 +63,14 @@
 
 - name: Replace beat and Flower
   ansible.builtin.import_playbook: steps/replace_beat_and_flower.yml
-  vars: {rabbitry_by: deploy}
+  vars: {rabbitry_by: deploy, rabbitry_among: "!rabbitry_stopped"}
+
+- name: Take the settings of a bad release back
+  ansible.builtin.import_playbook: steps/take_earlier_settings.yml
+  vars: {rabbitry_earlier: true, rabbitry_among: "&rabbitry_refitting:&rabbitry_stopped:!rabbitry_given_up"}
+
+- name: Take a bad release back
+  ansible.builtin.import_playbook: steps/take_back.yml
 
 - name: Unlock the hosts
   hosts: brokers:backends:workers:scheduler:dashboard

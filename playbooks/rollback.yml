@@ -24,13 +24,8 @@
     - name: Store the plan for this run
       ansible.builtin.import_tasks: tasks/keep_plan.yml
 
-- name: Replace the workers
-  ansible.builtin.import_playbook: steps/replace_workers.yml
-  vars: {rabbitry_by: rollback}
-
-- name: Replace beat and Flower
-  ansible.builtin.import_playbook: steps/replace_beat_and_flower.yml
-  vars: {rabbitry_by: rollback}
+- name: Go back
+  ansible.builtin.import_playbook: steps/go_back.yml
 
 - name: Unlock the hosts
   ansible.builtin.import_playbook: steps/end_change.yml

@@ -1,7 +1,7 @@
 # For `deploy` after the build, and on the way back: fits the stack to what a release says of itself, such as its queues, limits and pool.
 # The workers get their new definitions here, and are restarted later.
 - name: Settings of the release
-  hosts: "{{ 'brokers:backends:workers:scheduler:dashboard:&rabbitry_refitting' | rabbitry.stack.known_groups(groups) }}"
+  hosts: "{{ 'brokers:backends:workers:scheduler:dashboard:&rabbitry_refitting' | rabbitry.stack.known_groups(groups, rabbitry_among | default('')) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -45,7 +45,7 @@
       when: rabbitry_refit.broker
 
 - name: RabbitMQ
-  hosts: "{{ 'brokers:&rabbitry_refitted' | rabbitry.stack.known_groups(groups) }}"
+  hosts: "{{ 'brokers:&rabbitry_refitted' | rabbitry.stack.known_groups(groups, rabbitry_among | default('')) }}"
   gather_facts: false
   become: true
   serial: 1
@@ -59,7 +59,7 @@
       when: rabbitry_plan.broker.is_own_rabbitmq
 
 - name: Stack description
-  hosts: "{{ 'brokers:backends:workers:scheduler:dashboard:&rabbitry_refitting' | rabbitry.stack.known_groups(groups) }}"
+  hosts: "{{ 'brokers:backends:workers:scheduler:dashboard:&rabbitry_refitting' | rabbitry.stack.known_groups(groups, rabbitry_among | default('')) }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -3,7 +3,7 @@
   hosts: "{{ 'brokers:backends:workers:scheduler:dashboard:!rabbitry_guarded' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
-  any_errors_fatal: "{{ rabbitry_all_or_none | default(true) }}"
+  any_errors_fatal: true
   vars: {rabbitry_inner: true}
   tasks:
     - name: Check that the host belongs to this environment

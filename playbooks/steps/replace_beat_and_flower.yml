@@ -1,17 +1,18 @@
-# Follows replace_workers.yml for `deploy` and `rollback`, which has done this on a host that has all workers.
+# Follows replace_workers.yml for `deploy` and `rollback`, with the same variables.
 - name: Beat and Flower
-  hosts: "scheduler:dashboard:{{ '!workers' if groups.workers | default([]) | length == 1 else 'scheduler' }}"
+  hosts: >-
+    {{ 'scheduler:dashboard' | rabbitry.stack.known_groups(groups, rabbitry_among | default(''),
+    '!workers' if (groups | rabbitry.stack.host_order).part == 'all' else '') }}
   gather_facts: false
   become: true
-  any_errors_fatal: "{{ rabbitry_by | default('') != 'rollback' }}"
+  any_errors_fatal: true
+  vars:
+    rabbitry_replaced: others
+    rabbitry_is_last: false
   tasks:
     - name: Replace beat and Flower
-      ansible.builtin.import_role:
-        name: rabbitry.stack.celery_app
-        tasks_from: replace_programs
-      vars:
-        wiring_app: "{{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | first }}"
-        celery_app_replace_programs_arguments:
-          by: "{{ rabbitry_by }}"
-          part: others
-      when: rabbitry_by != 'rollback' or inventory_hostname in rabbitry_pairs
+      ansible.builtin.include_tasks: "{{ '../tasks/replace_or_stop.yml' if wiring_goes_back else '../tasks/replace_programs.yml' }}"
+      loop: "{{ wiring_replaced_apps }}"
+      loop_control:
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"

@@ -1,7 +1,10 @@
 # Replaces an application's programs host by host if its workers run. If a host fails, the run ends, and the next run continues there.
 - name: Replace the workers
   ansible.builtin.import_playbook: replace_workers.yml
-  vars: {rabbitry_by: up}
+  vars: {rabbitry_by: up, rabbitry_among: "&rabbitry_stale:&rabbitry_in_turn"}
+
+- name: Take a bad release back
+  ansible.builtin.import_playbook: take_back.yml
 
 # Beat comes last, because it may send tasks that only the new workers know.
 - name: Beat and Flower, in their turn
@@ -21,7 +24,7 @@
         label: "{{ rabbitry_each_app.label }}"
       vars:
         wiring_app: "{{ rabbitry_each_app }}"
-        celery_app_replace_programs_arguments: {by: up, part: workers}
+        celery_app_replace_programs_arguments: {by: up, part: workers, is_last: false}
       when: "'workers' not in group_names"
 
     - name: Run the beat of each application

@@ -5,6 +5,12 @@
   run_once: true
   tags: [always]
 
+# The hosts record their deployments under this name, by which they find what to take back.
+- name: Name the run
+  ansible.builtin.set_fact:
+    rabbitry_run: "{{ now(fmt='%Y%m%d-%H%M%S-%f') }}"
+  run_once: true
+
 # Hosts outside of `--limit` too, whose addresses the others need.
 - name: Give the hosts the defaults of the stack's variables
   rabbitry.stack.defaults:

@@ -13,6 +13,7 @@ from jinja2.runtime import Context
 from ..module_utils.packages import libraries
 from ..module_utils.rabbitmq import cluster, exported, objects
 from ..module_utils.releases import shell_environment
+from ..module_utils.stack.host_order import host_order
 from ..plugin_utils import (
     backup_key,
     controller_files,
@@ -90,6 +91,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         server_settings.with_port,
         server_settings.writable_in_unit,
         unasked,
+        host_order,
         known_groups,
         shared_tag,
         work_groups,

@@ -14,9 +14,13 @@ options:
     type: path
     required: true
   release:
-    description: The digest of the release.
+    description: The digest of the release; empty for the one that was in use before the deployment O(run).
     type: str
     required: true
+  run:
+    description: The identifier of a deployment, as for M(rabbitry.stack.rollout).
+    type: str
+    default: ""
   facts:
     description: Where the action saves the report, as for M(rabbitry.stack.release).
     type: dict
@@ -35,7 +39,8 @@ from ..module_utils.releases.history import report_of
 
 def main() -> None:
     with ansible_module(ARGUMENTS) as module:
-        module.exit_json(changed=False, report=report_of(module.params["home"], module.params["release"]))
+        home, release, run = (module.params[name] for name in ("home", "release", "run"))
+        module.exit_json(changed=False, report=report_of(home, release, run))
 
 
 if __name__ == "__main__":

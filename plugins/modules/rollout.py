@@ -35,7 +35,8 @@ options:
     type: path
     default: /opt/rabbitry
   release:
-    description: The digest of the release; empty for the present release and its environment.
+    description: The digest of the release; empty for the present one. With O(by=rollback) and none, the host
+      takes back what the deployment O(run) has put in use, and changes nothing if there is no such release.
     type: str
     default: ""
   venv:
@@ -104,7 +105,6 @@ author: Rabbitry
 RETURN = """
 remarks: {description: Lines that name what was removed., type: list, elements: str, returned: success}
 release: {description: The release that is in use., type: str, returned: success}
-venv: {description: The environment of that release., type: str, returned: success}
 hostname: {description: The name that the host has in the messages., type: str, returned: always}
 replaced: {description: Services that were restarted., type: list, elements: str, returned: success}
 faults: {description: Killed workers with their tasks., type: list, elements: dict, returned: always}

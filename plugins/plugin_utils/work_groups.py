@@ -80,12 +80,12 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
     return [group for group, is_member in has_work.items() if is_member and group not in unwanted]
 
 
-def known_groups(pattern: str, groups: Collection[str]) -> str:
-    """Return a host pattern for the same hosts that names only existing `groups`.
+def known_groups(pattern: str, groups: Collection[str], *more: str) -> str:
+    """Return a host pattern for the same hosts that names only existing `groups`; `more` are its end.
 
     A group of the run exists only when it has a host, and Ansible warns of each other name in a pattern.
     """
-    terms = pattern.split(":")
+    terms = ":".join([pattern, *more]).split(":")
     known = [term for term in terms if term.lstrip("&!") in groups]
     lacks_required = any(term.startswith("&") and term not in known for term in terms)
     return "!all" if lacks_required or all(term[0] in "&!" for term in known) else ":".join(known)

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import base64
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.calls.deploy_steps import StepResult
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import InUse
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.groups import APPLICATION_GROUPS
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.host_order import host_order
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import run_owner
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.explanation import (
     ROLE_VARIABLE,
@@ -84,13 +85,6 @@ def deploy(attempt: Attempt, stack: Stack, progress: Progress, *, any_commit: bo
         events.unprinted.add([*notes, *map(Fault, change.warnings)] if is_done else [])
         return is_done
     return False
-
-
-def turns(workers: Sequence[Connection]) -> Iterator[Sequence[Connection]]:
-    """The hosts of the workers in the playbook's turns: one, and then a tenth of all at a time."""
-    size = max(1, len(workers) // 10)
-    yield from filter(None, [workers[:1]])
-    yield from (workers[start : start + size] for start in range(1, len(workers), size))
 
 
 @dataclass
@@ -206,31 +200,29 @@ class _Steps:
     def _switch(self, hosts: Sequence[Connection], built: Mapping[str, StepResult]) -> None:
         """Restart the workers host by host, and then beat and Flower."""
         import_meanwhile()
-        workers = _in_groups(hosts, "workers")
-        # Beat may send tasks that only the new workers know, so it waits for those of other hosts.
-        alone = workers if len(workers) == 1 else []
+        names = {group: [one.host.name for one in _in_groups(hosts, group)] for group in APPLICATION_GROUPS}
+        order, by_name = host_order(names), {host.host.name: host for host in hosts}
 
         def call(host: str, part: str) -> Call:
             recorded = self.change.records[host]["rollout"]
-            # Until the last host's turn, an old worker could take a task that is to prove the release.
-            is_last = part != "others" and host == workers[-1].host.name
             params = {
                 **recorded,
                 "release": built[host]["digest"],
                 "venv": built[host]["venv"],
                 "part": part,
                 "run": self.attempt.run,
-                "smoke_tasks": recorded["smoke_tasks"] if is_last else [],
+                "smoke_tasks": recorded["smoke_tasks"]
+                if (host, part) == (order["last"], order["part"])
+                else [],
                 "despite_failures": self.attempt.despite_failures or recorded["despite_failures"],
             }
             return Call.of(deploy_steps.switch, params=params)
 
-        for turn in turns(workers):
+        for turn in order["turns"]:
             self.progress.hear(Play("Workers", in_turn=True))
-            self._call_each(
-                turn, "Restart the workers", lambda host: call(host, "all" if alone else "workers")
-            )
-        if others := [host for host in _in_groups(hosts, "scheduler", "dashboard") if host not in alone]:
+            workers = [by_name[name] for name in turn]
+            self._call_each(workers, "Restart the workers", lambda host: call(host, order["part"]))
+        if others := [by_name[name] for name in order["others"]]:
             self.progress.hear(Play("Beat and Flower"))
             self._call_each(others, "Restart beat and Flower", lambda host: call(host, "others"))
 

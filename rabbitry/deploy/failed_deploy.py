@@ -35,7 +35,11 @@ def roll_back(back: WayBack, faults: Sequence[Fault], *, verbose: bool = False) 
         tried = {host: use for host, history in before.items() for use in history.uses if use.run == back.run}
         if tried:
             staying = back.commands_that_stay({use.release for use in tried.values()})
-            in_use = {host: before[host].before for host, use in tried.items() if use is before[host].current}
+            in_use = {
+                host: one.before
+                for host, one in before.items()
+                if one.current and one.current.is_of(back.run)
+            }
             back.go({host: pair for host, pair in in_use.items() if pair}, before)
             is_back &= all(in_use.values())
     except StackError as worse:

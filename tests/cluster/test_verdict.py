@@ -128,6 +128,24 @@ def test_a_release_that_fails_on_the_last_host_only_is_taken_back(shop):
     )
 
 
+@pytest.mark.parametrize("way", ["up", "deploy.yml", "site.yml"])
+def test_the_other_ways_take_all_hosts_back_too(shop, way):
+    before, settings = shop.releases(), shop.settings()
+    # With other settings, the playbook `deploy` fits the stack to the release and back again.
+    shop.write(BROKEN_ON=["w2"], **({"POOL": "prefork", "SLOTS": 4} if way == "deploy.yml" else {}))
+    if way == "up":
+        said = shop.inv("up")
+    else:
+        words = [".venv/bin/ansible-playbook", "-i", f"inventory/{ENV}.yml", f"playbooks/{way}"]
+        words += ["-e", "rabbitry_app=app"] if way == "deploy.yml" else []
+        said = shop.site.run(words, seconds=900, check=False)
+        print(said.text, flush=True)
+    assert said.rc == (1 if way == "up" else 2) and re.search(r"`shop.order` failed in .* on w2 ", said.text)
+    assert (shop.releases(), shop.settings()) == (before, settings)
+    assert re.search(r"runs on (w1, w2, )?w3", said.text)
+    shop.inv("tasks", "--failed", "--again", "--yes")
+
+
 def test_a_slower_release_stays_with_a_warning_and_a_rollback_fits_the_stack_without_the_source(shop):
     releases, settings = shop.releases(), shop.settings()
     shop.decide(stack_app_release_commands=["python -m this"])

@@ -57,7 +57,8 @@ def named_by(path: Path, entry: dict[str, Any]) -> Iterator[Path]:
         if action == "import_playbook" and not named.startswith("rabbitry."):
             yield path.parent / named
         elif action in ("import_tasks", "include_tasks"):
-            yield path.parent / (named if isinstance(named, str) else named["file"])
+            file = named if isinstance(named, str) else named["file"]
+            yield from (path.parent / one for one in re.findall(r"'(\S+\.yml)'", file) or [file])
         elif action in ("import_role", "include_role"):
             for role in values(named["name"], entry):
                 for tasks in values(named.get("tasks_from", "main"), entry):

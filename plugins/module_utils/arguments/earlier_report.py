@@ -7,5 +7,6 @@ from .spec import Spec
 ARGUMENTS: Spec = {
     'home': {'type': 'path', 'required': True},
     'release': {'type': 'str', 'required': True},
+    'run': {'type': 'str', 'default': ''},
     'facts': {'type': 'dict', 'required': True},
 }

@@ -74,6 +74,10 @@ class Deployment:
     def pair(self) -> Release:
         return Release(self.release, self.venv)
 
+    def is_of(self, run: str) -> bool:
+        """Whether the deployment `run` has put it in use, so that the way back of that run undoes it."""
+        return self.run == run and self.by != "rollback"
+
 
 class Use(TypedDict):
     """One deployment in an application's history, as JSON with the fields of `Deployment`; `kept` is true
@@ -180,6 +184,12 @@ class History:
         ups = [use for use in self.uses if use.by == "up" and use.failed != ELSEWHERE]
         ups += [use for use in self.uses if use.run and any(use.run == up.run for up in ups)]
         return {pair: use for pair, use in refused.items() if pair != successful[-1].pair and use not in ups}
+
+    def without(self, run: str) -> Release | None:
+        """The pair that is in use once the deployment `run` is taken back; None if it has changed none."""
+        if self.current is None or not any(use.run == run for use in self.uses):
+            return None
+        return self.before if self.current.is_of(run) else self.current.pair
 
     def begin(self, pair: Release, by: str, run: str = "") -> None:
         """Record that a release with its environment (`pair`) is in use from now on, unless it is already.
@@ -315,10 +325,11 @@ def commands_run(home: str) -> dict[str, list[str]]:
     return {digest: [*note.commands] for digest, note in notes.items() if note.ran}
 
 
-def report_of(home: str, release: str) -> object:
+def report_of(home: str, release: str, run: str = "") -> object:
     """The report on the application's queues and settings that the test import of a release has stored on
-    this host; None without one. `home` is the application's directory.
+    this host; None without one. `release` is "" for the one that was in use before the deployment `run`.
     """
+    release = release or (History(Path(home)).without(run) or Release.linked(Path(home))).release
     return VersionedDirectory(Path(home), "release").facts(release).report
 
 

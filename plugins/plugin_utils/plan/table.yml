@@ -222,4 +222,7 @@ rabbitmq_restored_export: "{{ rabbitry_export | default('') }}"
 celery_app_pair: "{{ (rabbitry_pairs | default({}))[inventory_hostname] | default({}) }}"
 celery_app_despite_failures: "{{ rabbitry_despite_failures | default(false) }}"
 celery_app_run: "{{ rabbitry_run | default('') }}"
+wiring_replaced_apps: >-
+  {{ rabbitry_plan.apps | selectattr('label', 'equalto', rabbitry_app) | list if rabbitry_app is defined else wiring_released_apps }}
+wiring_goes_back: "{{ not lookup('ansible.builtin.env', 'RABBITRY_BY_COMMAND') and rabbitry_pairs is undefined }}"
 celery_app_later: "{{ rabbitry_later | default([]) }}"

@@ -61,7 +61,7 @@ class Recorder:
         is_as_fetched = all(values.get(ROLE[name]) == of_source[key] for name, key in KEYS.items())
         if not source.root or app["venv"] or not is_as_fetched:
             return None
-        variables = {**self._variables, **values, "__celery_app_has_last_workers": True}
+        variables = {**self._variables, **values, "celery_app_replace_programs_arguments": {"is_last": True}}
         template = self.resolver.templates(variables | self.resolver.values(COMMON, variables)[0])
 
         def arguments(texts: Mapping[str, str], left_out: set[str]) -> Vars:

@@ -2,12 +2,13 @@
 # `__celery_app_rollout` to the result.
 #   by: the command that does it: `deploy`, `rollback` or `up`.
 #   part: `workers`, `others` for beat and Flower, or `all`.
+#   is_last: no old worker is left after this host's, so it sends the smoke tasks.
 - name: Restart the services with the release
   vars:
     # `up` builds several applications, and none whose release it keeps.
     __celery_app_wanted_pair: >-
       {{ __celery_app_prepared[celery_app_home].pair | default(__celery_app_no_pair) if celery_app_replace_programs_arguments.by == 'up'
-        else celery_app_pair or __celery_app_new_pair }}
+        else __celery_app_new_pair if celery_app_replace_programs_arguments.by == 'deploy' else celery_app_pair or __celery_app_no_pair }}
   rabbitry.stack.rollout:
     owner: "{{ __celery_app_owner }}"
     home: "{{ celery_app_home }}"
@@ -22,7 +23,7 @@
     environment_file: "{{ __celery_app_environment_file }}"
     deadline: "{{ celery_app_deploy_deadline }}"
     outcomes: "{{ celery_app_task_outcomes }}"
-    smoke_tasks: "{{ celery_app_smoke_tasks if __celery_app_has_last_workers else [] }}"
+    smoke_tasks: "{{ celery_app_smoke_tasks if celery_app_replace_programs_arguments.is_last else [] }}"
     despite_failures: "{{ celery_app_despite_failures }}"
     keep: "{{ celery_app_keep_releases }}"
   register: __celery_app_rollout

@@ -64,5 +64,3 @@ __celery_app_no_pair: {release: "", venv: ""}
 __celery_app_no_source: {root: "", package: "", existing: "", origin: {}, packages: {}}
 # The host's own code or environment has no digest: the links lead there at once.
 __celery_app_has_no_digest: "{{ celery_app_venv != '' or celery_app_source is match('existing:') }}"
-# Until the last host's turn, an old worker could take a task that is to prove the new release.
-__celery_app_has_last_workers: "{{ inventory_hostname == ansible_play_hosts_all | last }}"

@@ -46,7 +46,7 @@ TURN = """
   serial: 1
   tasks:
     - ansible.builtin.include_role: {name: rabbitry.stack.celery_app, tasks_from: replace_programs}
-      vars: {celery_app_replace_programs_arguments: {by: up, part: workers}}
+      vars: {celery_app_replace_programs_arguments: {by: up, part: workers, is_last: false}}
 """
 
 

@@ -1,4 +1,4 @@
-"""The order in which the playbooks `deploy` and `rollback` replace programs; a stand-in notes the calls."""
+"""The order in which the playbooks replace programs, and their way back; a stand-in notes the calls."""
 
 from __future__ import annotations
 
@@ -10,52 +10,92 @@ from tests.unit.shared.playbooks import stand_in_modules
 
 pytestmark = pytest.mark.ci
 
+# `answers` has what some calls answer, by the line that is noted for them.
 ROLLOUT = """#!/usr/bin/python
 # WANT_JSON
 import json, sys
 given = json.load(open(sys.argv[1]))
-with open({log!r}, "a") as log:
-    print(given["home"], given["part"], given["release"], *given["smoke_tasks"], file=log)
-print(json.dumps({{"judged": {{"work": {{"ended": 1, "failed": int(given["home"] in {failing!r})}}}}}}))
+line = " ".join([given["home"], given["part"], given["release"] or "back", *given["smoke_tasks"]])
+print(line, file=open({log!r}, "a"))
+usual = {{"release": given["release"] or "before", "judged": {{"work": {{"ended": 1, "failed": 0}}}}}}
+print(json.dumps(usual | {answers!r}.get(line, {{}})))
 """
-GROUPS = {
-    "two": {"workers": ["w1", "w2"], "scheduler": ["w1"]},
-    "one": {"workers": ["w1"], "scheduler": ["w1"]},
-}
-OF_TWO = ["w1 workers new", "w2 workers new smoke", "w1 others new smoke"]
+NOTHING = "#!/usr/bin/python\n# WANT_JSON\nprint('{}')\n"
+NO_SUCCESS = {"judged": {"work": {"ended": 1, "failed": 1}}}
+FAILS, DIES = {"failed": True, "msg": "its tasks fail"}, {"unreachable": True, "msg": "gone"}
+FORTH = ["w1 workers new", "w2 workers new", "w3 workers new smoke", "w1 others new"]
+BACK = ["w1 workers back", "w2 workers back", "w3 workers back smoke", "w1 others back"]
 
 
-@pytest.mark.parametrize(
-    ("playbook", "hosts", "failing", "calls", "fails"),
-    [
-        ("deploy", "two", ["w1"], OF_TWO, False),
-        ("deploy", "two", ["w1", "w2"], OF_TWO, True),
-        ("deploy", "one", [], ["w1 all new smoke"], False),
-        ("rollback", "two", [], ["w1 workers old", "w1 others old smoke"], False),
-    ],
-)
-def test_workers_come_first_and_a_deployment_needs_a_success(
-    tmp_path, playbook, hosts, failing, calls, fails
-):
+def play(folder, playbook, answers, workers=("w1", "w2", "w3"), **given):
+    """Run the plays from the first turn on; returns the ended process and the calls of `rollout`."""
     plays = load(f"playbooks/{playbook}.yml")
-    names = [play["name"] for play in plays]
-    plays = [
-        play for play in plays[names.index("Replace the workers") :] if play["name"] != "Unlock the hosts"
-    ]
-    text = yaml.safe_dump(plays).replace("steps/", f"{ROOT}/playbooks/steps/")
-    (tmp_path / "turns.yml").write_text(text)
-    groups = {name: {"hosts": dict.fromkeys(members)} for name, members in GROUPS[hosts].items()}
-    old = {"release": "old", "venv": "v"}
+    first = next(
+        index for index, one in enumerate(plays) if one["name"] in ("Replace the workers", "Go back")
+    )
+    for one in plays:
+        if imported := one.get("ansible.builtin.import_playbook"):
+            one["ansible.builtin.import_playbook"] = str((ROOT / f"playbooks/{playbook}").parent / imported)
+    (folder / "turns.yml").write_text(
+        yaml.safe_dump([one for one in plays[first:] if "ock" not in one["name"]])
+    )
+    members = {"workers": workers, "scheduler": ["w1"], "rabbitry_guarded": workers}
+    members |= dict.fromkeys(["rabbitry_stale", "rabbitry_in_turn"], workers)
+    groups = {name: {"hosts": dict.fromkeys(hosts)} for name, hosts in members.items()}
+    wiring, new = load("plugins/plugin_utils/plan/wiring.yml"), {"digest": "new", "venv": "v"}
     variables = {
+        **{name: wiring[name] for name in ("wiring_goes_back", "wiring_replaced_apps", "celery_app_pair")},
         "rabbitry_plan": {"apps": [{"label": "other"}, {"label": "app"}]},
         "rabbitry_app": "app",
-        "rabbitry_pairs": {"w1": old},
-        "celery_app_pair": old if playbook == "rollback" else {},
         "celery_app_home": "{{ inventory_hostname }}",
         "celery_app_smoke_tasks": ["smoke"],
-        "__celery_app_release": {"digest": "new", "venv": "v"},
+        "__celery_app_release": new,
     }
-    modules = {"rollout": ROLLOUT.format(log=str(tmp_path / "log"), failing=failing)}
-    done = stand_in_modules.play(tmp_path, tmp_path / "turns.yml", modules, groups, variables)
-    assert (bool(done.returncode), "no task has succeeded" in done.stdout) == (fails, fails), done
-    assert (tmp_path / "log").read_text().splitlines() == calls
+    modules = {"rollout": ROLLOUT.format(log=str(folder / "log"), answers=answers)}
+    modules |= dict.fromkeys(("seal", "document", "preflight", "model", "place"), NOTHING)
+    done = stand_in_modules.play(folder, folder / "turns.yml", modules, groups, variables | given)
+    assert (folder / "log").exists(), done
+    return done, (folder / "log").read_text().splitlines()
+
+
+@pytest.fixture(autouse=True)
+def by_hand(monkeypatch):
+    monkeypatch.delenv("RABBITRY_BY_COMMAND", raising=False)
+
+
+@pytest.mark.parametrize("failing", [1, 3])
+def test_workers_come_first_and_a_deployment_needs_a_success(tmp_path, failing):
+    done, calls = play(tmp_path, "deploy", dict.fromkeys(FORTH[:failing], NO_SUCCESS))
+    assert bool(done.returncode) == ("no task has succeeded" in done.stdout) == (failing == 3), done
+    assert calls == FORTH
+
+
+def test_the_only_host_with_workers_restarts_beat_with_them(tmp_path):
+    done, calls = play(tmp_path, "deploy", {}, ["w1"])
+    assert (done.returncode, calls) == (0, ["w1 all new smoke"]), done
+
+
+@pytest.mark.parametrize("failing", [2, 4])
+def test_by_hand_no_host_follows_one_that_fails_and_all_go_back(tmp_path, failing):
+    done, calls = play(tmp_path, "deploy", {FORTH[failing - 1]: FAILS})
+    assert (done.returncode, calls) == (2, [*FORTH[:failing], *BACK]), done
+    assert "its tasks fail; release before runs on w" in done.stdout, done
+    assert "another host has failed; release before runs on w3" in done.stdout, done
+
+
+def test_by_hand_the_others_go_back_if_a_host_dies_or_cannot_go_back(tmp_path):
+    done, calls = play(tmp_path, "deploy", {FORTH[1]: DIES, BACK[0]: FAILS})
+    assert done.returncode and calls == [*FORTH[:2], BACK[0], BACK[2]], done
+    assert "host w2 cannot be reached" in done.stdout and "runs on w3" in done.stdout, done
+    assert "runs on w1" not in done.stdout and "runs on w2" not in done.stdout, done
+
+
+def test_a_command_gets_the_failure_at_once_for_its_own_way_back(tmp_path, monkeypatch):
+    monkeypatch.setenv("RABBITRY_BY_COMMAND", "1")
+    done, calls = play(tmp_path, "deploy", {FORTH[1]: FAILS})
+    assert (done.returncode, calls) == (2, FORTH[:2]), done
+
+
+def test_a_rollback_takes_the_hosts_that_it_names(tmp_path):
+    done, calls = play(tmp_path, "rollback", {}, rabbitry_pairs={"w1": {"release": "old", "venv": "v"}})
+    assert (done.returncode, calls) == (0, ["w1 workers old", "w1 others old"]), done

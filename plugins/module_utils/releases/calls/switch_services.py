@@ -13,7 +13,7 @@ from ...services import supervisor
 from ...stack.model_settings import SmokeTask
 from ..error import DeploymentError
 from ..handover import Handover
-from ..history import Release
+from ..history import History, Release
 from ..rolling import Rolling
 from ..rollout import UP, NoWayBack, Rollout, TakenBack
 from ..trial import Judged, Trial
@@ -26,7 +26,6 @@ class Switched(TypedDict):
     changed: bool
     hostname: str
     release: str
-    venv: str
     replaced: list[str]
     remarks: list[str]
     notes: list[dict[str, str]]
@@ -45,14 +44,13 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
     remote = Remote(application, home)
     handover = Handover(supervisor.control(), remote, gives_back=by == "rollback")
     rolling = Rolling(handover, params["deadline"])
-    release = (
-        Release(params["release"], Path(params["venv"]).name) if params["release"] else Release.linked(home)
-    )
+    wanted = Release(params["release"], Path(params["venv"]).name) if params["release"] else None
+    wanted = wanted or (History(home).without(params["run"]) if by == "rollback" else Release.linked(home))
     trial = Trial(remote, params["outcomes"], [*map(SmokeTask.of, params["smoke_tasks"])])
     rollout = Rollout(home, application, rolling, params["keep"], params["owner"], by, params["run"])
     rollout.trial = None if by == "rollback" or params["despite_failures"] else trial
     try:
-        changed = rollout.predict(release, params["part"]) if check else rollout.put(release, params["part"])
+        changed = wanted is not None and (rollout.predict if check else rollout.put)(wanted, params["part"])
     except DeploymentError as error:
         remote.end()
         faults = [_fault_of(error, by).as_dict(), *(worker.fault() for worker in handover.killed)]
@@ -66,8 +64,7 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
     return {
         "changed": changed,
         "hostname": socket.gethostname(),
-        "release": release.release,
-        "venv": release.venv,
+        "release": (wanted or Release.linked(home)).release,
         "replaced": rollout.replaced,
         "remarks": removal(rollout.owner, rollout.removed),
         "notes": rolling.notes + trial.notes + (killed if by == UP else []),

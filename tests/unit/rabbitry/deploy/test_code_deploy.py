@@ -7,10 +7,9 @@ import time
 from pathlib import Path
 
 import pytest
-import yaml
-from ansible.utils.helpers import pct_to_int
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import origin_of
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.host_order import host_order
 from ansible_collections.rabbitry.stack.plugins.plugin_utils import fingerprint, reads, run_record
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.collection import COLLECTION
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight import deploy as preflight
@@ -241,15 +240,14 @@ def test_an_interruption_frees_the_hosts(make) -> None:
     assert raised.value.exit_code == 130 and site.steps()[-1] == "free"
 
 
-@pytest.mark.parametrize("count", [0, 1, 2, 19, 20, 45])
-def test_the_turns_are_those_of_the_playbook(count: int) -> None:
-    plays = yaml.safe_load((COLLECTION / "playbooks/steps/replace_workers.yml").read_text())
-    first, later = next(play["serial"] for play in plays if play["name"] == "Workers")
-    hosts = list(range(count))
-    turns = list(code_deploy.turns(hosts))
-    assert [host for turn in turns for host in turn] == hosts
-    assert all(len(turn) == first for turn in turns[:1])
-    assert all(len(turn) == pct_to_int(later, count) for turn in turns[1:-1])
+@pytest.mark.parametrize(
+    ("count", "sizes"),
+    [(0, []), (1, [1]), (2, [1, 1]), (19, [1] * 19), (23, [1, *[2] * 11]), (24, [1, *[2] * 11, 1])],
+)
+def test_one_host_comes_first_and_then_a_tenth_at_a_time(count: int, sizes: list[int]) -> None:
+    hosts = [f"web{number}" for number in range(count)]
+    turns = host_order({"workers": hosts})["turns"]
+    assert [host for turn in turns for host in turn] == hosts and [*map(len, turns)] == sizes
 
 
 def test_a_newer_commit_on_a_host_is_replaced_only_on_request(make, capsys) -> None:

@@ -21,6 +21,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.verdict im
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.workers import Run, Runs
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.drain import LONG
+from ansible_collections.rabbitry.stack.plugins.module_utils.stack.host_order import host_order
 
 TASK = "work"
 # One success in ten takes 3.7 times the mean, the others 0.7 times.
@@ -324,9 +325,8 @@ class Site:
 
 
 def turns(hosts):
-    """The hosts of each turn, as `serial: [1, 10%]` has them."""
-    size = max(1, hosts // 10)
-    return [1, *(min(size, left) for left in range(hosts - 1, 0, -size))]
+    """The number of hosts in each turn."""
+    return [len(turn) for turn in host_order({"workers": [*map(str, range(hosts))]})["turns"]]
 
 
 def any_outage(cell, dice):

@@ -118,3 +118,15 @@ def test_a_name_is_remembered_with_the_use(home: Home) -> None:
     assert told["uses"][0]["kept"] is True and told["before"] is None
     entry = home.ledger.find(history.KIND, str(home.path / "history.json"))
     assert entry and entry["created"]
+
+
+def test_the_way_back_of_a_run_undoes_only_what_that_run_has_put_in_use(tmp_path: Path) -> None:
+    home = Home(tmp_path)
+    assert History(home.path).without("mine") is None
+    assert home.told("A", "B").without("mine") is None
+    assert home.use("C", run="mine").without("mine") == home.pair("B")
+    assert home.use("B", "rollback", "mine").without("mine") == home.pair("B")
+    failed = home.use("D", run="next")
+    failed.fail("no")
+    history.put(failed, home.pair("B"), home.ledger)
+    assert History(home.path).without("next") == home.pair("B")
