@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from itertools import accumulate, groupby
 
 from .compare import LEAST_FAILURES, is_clearly_worse
-from .counts import Counts
+from .sequential import Share
 from .summary import RECENT, Period
 
 # A task has recovered when its latest runs fail less than half as often, with this much evidence for it:
@@ -98,7 +98,7 @@ def rise(periods: Sequence[Period], in_use: Collection[str], least: float, in_a_
     )[:TRIED]
     # A task that has failed from its first run on has no time before.
     tried = [*likeliest, *(candidate for candidate in rises if not candidate.before.ended)]
-    return next((one for one in tried if is_clearly_worse(_counts(one.before), _counts(one.now))), None)
+    return next((one for one in tried if is_clearly_worse(_failures(one.before), _failures(one.now))), None)
 
 
 def _by_start(periods: Sequence[Period], in_use: Collection[str]) -> tuple[list[int], list[Runs], list[Runs]]:
@@ -143,5 +143,5 @@ def _difference(one: Runs, other: Runs) -> float:
     return likelihood(one) + likelihood(other) - likelihood(one + other)
 
 
-def _counts(runs: Runs) -> Counts:
-    return Counts(runs.succeeded, exceptions={"": runs.failed})
+def _failures(runs: Runs) -> Share:
+    return Share(runs.failed, runs.ended)

@@ -6,15 +6,12 @@ from functools import cache
 from math import comb
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.compare import (
-    chance,
-    is_clearly_worse,
-)
-from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.counts import Counts
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.compare import is_clearly_worse
+from ansible_collections.rabbitry.stack.plugins.module_utils.outcomes.sequential import Share
 
 
-def counts(succeeded=0, failed=0, retried=0):
-    return Counts(succeeded, retried, {"NameError": failed} if failed else {})
+def counts(succeeded, failed):
+    return Share(failed, succeeded + failed)
 
 
 @cache
@@ -77,8 +74,3 @@ def test_a_release_that_fails_is_found_within_few_runs(share, runs):
 )
 def test_what_is_clearly_worse(before, now, expected):
     assert is_clearly_worse(counts(*before), counts(*now)) is expected
-
-
-def test_the_chance_is_that_of_a_beta_binomial_distribution():
-    assert chance(counts(), counts(0, 3)) == pytest.approx(1 / 10 * 2 / 11 * 3 / 12)
-    assert chance(counts(7, 3), counts(9, 0)) == pytest.approx(1)
