@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from ..messages.masking import mask_exception_text
+from ..messages.phrases import some_names
 from ..outcomes.record_format import HEARTBEAT, REFUSED, RELEASES, WORKERS
 from ..redis.keys import CALL, CALL_KEPT, CALL_MARK, OUTCOMES
 
@@ -146,7 +147,7 @@ class Workers:
 
     def check(self, name: str, queues: Sequence[str], seconds: float) -> dict[str, Any]:
         """Wait up to `seconds` for a worker to consume its queues and start a task; returns {} once it does,
-        or else its last fault.
+        or else the fields of its last `Lack`.
         """
         if not self.app.conf.worker_enable_remote_control:
             return {}
@@ -156,8 +157,8 @@ class Workers:
             try:
                 fault = self._fault(name, queues)
             except Exception as error:
-                fault = {"lacks": "cannot be asked", "but": f"{type(error).__name__}: {error}"}
-            if not fault or "missing" in fault or time.monotonic() > end:
+                fault = {"text": "cannot be asked", "other": f"{type(error).__name__}: {error}", "late": True}
+            if not fault.get("late") or time.monotonic() > end:
                 return fault
             time.sleep(0.1)
 
@@ -167,7 +168,7 @@ class Workers:
         """
         consumed = self.ask(name, "active_queues")
         if consumed is None:
-            return {"lacks": "does not answer", "mute": True}
+            return {"text": "does not answer", "mute": True, "late": True}
         names = {queue["name"] for queue in consumed}
         # A broadcast queue has another name in each worker.
         queues = [
@@ -176,12 +177,18 @@ class Workers:
         if missing := [queue for queue in queues if queue not in names]:
             other = ", ".join(sorted(queue for queue in names - {*queues} if not queue.startswith(INTERNAL)))
             other = other and f"it consumes from {other}"
-            return {"lacks": f"does not consume from queue {', '.join(missing)}", "but": other}
+            return {"text": f"does not consume from queue {', '.join(missing)}", "other": other, "late": True}
         declared = set(self.declared())
         registered = {task.partition(" [")[0] for task in self.ask(name, "registered") or ()}
         registered = {task for task in registered if not task.startswith(INTERNAL)}
         if registered != declared:
-            return {"missing": sorted(declared - registered), "strange": sorted(registered - declared)}
+            differences = {"missing": declared - registered, "not in the release": registered - declared}
+            other = " and ".join(
+                f"{some_names(sorted(names))} {'is' if len(names) == 1 else 'are'} {word}"
+                for word, names in differences.items()
+                if names
+            )
+            return {"text": "has registered different tasks from those in its release", "other": other}
         if not self.has_sent_tasks:
             self._send_probes(queues)
         if sum(((self.ask(name, "stats") or {}).get("total") or {}).values()):
@@ -190,7 +197,7 @@ class Workers:
         self.times_empty = 0 if messages else self.times_empty + 1
         if self.times_empty > 1:
             return {}
-        return {"lacks": "has started no task", "but": f"{messages} wait", "mute": True}
+        return {"text": "has started no task", "other": f"{messages} wait", "mute": True, "late": True}
 
     def declared(self) -> list[str]:
         """The names of the application's own tasks."""

@@ -10,11 +10,10 @@ import time
 from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
-from typing import Any, TypedDict
+from typing import Any
 
 from ..host import programs
 from ..in_application import worker
-from ..messages.phrases import some_names
 from ..outcomes import record, unfinished
 from ..outcomes.overdue import overdue_after
 from ..packing import pack
@@ -90,16 +89,6 @@ class Lack:
         )
 
 
-class WorkerAnswer(TypedDict, total=False):
-    """What in_application/worker.py says about a worker; {} when it works."""
-
-    missing: list[str]
-    strange: list[str]
-    lacks: str
-    but: str
-    mute: bool
-
-
 class Unanswered(Exception):
     """The program that controls the workers has failed; the message says why."""
 
@@ -119,10 +108,8 @@ class Remote:
 
     def tasks(self, service: Service) -> list[Task] | None:
         """The tasks that a worker runs or has reserved; None if it does not answer."""
-        with suppress(Unanswered, TimeoutError):
-            answer = self._call("tasks", option_value(service, "-n"))
-            return None if answer is None else [Task(**fields) for fields in answer]
-        return None
+        answer = self._ask("tasks", service)
+        return None if answer is None else [Task(**fields) for fields in answer]
 
     def recorded(self, service: Service) -> list[Task] | None:
         """The tasks that a worker runs by its record, which needs no answer of it; None without a record."""
@@ -135,9 +122,7 @@ class Remote:
 
     def consumes(self, service: Service) -> bool:
         """Whether a worker answers that it takes tasks from queues."""
-        with suppress(Unanswered, TimeoutError):
-            return bool(self._call("ask", option_value(service, "-n"), "active_queues"))
-        return False
+        return bool(self._ask("ask", service, "active_queues"))
 
     def hangs_after(self) -> dict[str, float]:
         """For each recorded task, the seconds after which a run of it is overdue."""
@@ -147,15 +132,13 @@ class Remote:
 
     def cancel(self, service: Service, *, gives_back: bool = False) -> None:
         """Stop a worker from consuming, if it answers; with `gives_back` it returns its reserved tasks."""
-        with suppress(Unanswered, TimeoutError):
-            self._call("cancel", option_value(service, "-n"), gives_back)
+        self._ask("cancel", service, gives_back)
 
     def stands_in(self, temporary: Service, service: Service) -> None:
         """Arrange that the `temporary` worker is ended after the restart of `service`, even if this process
         is killed before.
         """
-        with suppress(Unanswered, TimeoutError):
-            self._call("stands_in", option_value(temporary, "-n"), option_value(service, "-n"))
+        self._ask("stands_in", temporary, option_value(service, "-n"))
 
     def check(self, service: Service, seconds: float) -> Lack | None:
         """Check for up to `seconds` that a running worker answers and consumes its queues. Returns what is
@@ -165,21 +148,19 @@ class Remote:
         """
         name, queues = option_value(service, "-n"), option_value(service, "-Q").split(",")
         try:
-            found = lack(self._call("check", name, queues, seconds, seconds=seconds))
+            fields = self._call("check", name, queues, seconds, seconds=seconds)
         except TimeoutError:
             return Lack("could not be asked", mute=True, late=True)
         except Unanswered as error:
             return Lack("could not be asked", str(error))
         # The pool `solo` answers only between two tasks.
-        is_busy = found and found.text == "does not answer" and option_value(service, "-P") == "solo"
-        return None if is_busy else found
+        is_busy = fields.get("text") == "does not answer" and option_value(service, "-P") == "solo"
+        return Lack(**fields) if fields and not is_busy else None
 
     def begun(self, service: Service) -> set[str] | None:
         """The tasks that a worker has begun or refused since its start; None if it does not answer."""
-        with suppress(Unanswered, TimeoutError):
-            answer = self._call("begun", option_value(service, "-n"))
-            return None if answer is None else set(answer)
-        return None
+        answer = self._ask("begun", service)
+        return None if answer is None else set(answer)
 
     def node(self, service: Service) -> str:
         """The Celery node name of the worker that `service` runs. Raises Unanswered, TimeoutError."""
@@ -214,6 +195,12 @@ class Remote:
             process.kill()
             process.wait()
             self._errors.close()
+
+    def _ask(self, method: str, service: Service, *arguments: object) -> Any:
+        """Call a method of the helper process for the worker `service`; None if that fails."""
+        with suppress(Unanswered, TimeoutError):
+            return self._call(method, option_value(service, "-n"), *arguments)
+        return None
 
     def _call(self, method: str, *arguments: object, seconds: float = 0) -> Any:
         """Call a method in the helper process that talks to the workers, and return its answer. Raises
@@ -260,23 +247,3 @@ class Remote:
             **options,
         )
         return self._process
-
-
-def lack(answer: WorkerAnswer) -> Lack | None:
-    """What is wrong with a worker, by the output of worker.py; None when it works."""
-    if "missing" in answer:
-        return Lack(
-            "has registered different tasks from those in its release", describe_task_differences(answer)
-        )
-    if "lacks" in answer:
-        return Lack(answer["lacks"], answer.get("but", ""), mute=answer.get("mute", False), late=True)
-    return None
-
-
-def describe_task_differences(answer: WorkerAnswer) -> str:
-    """Lists the tasks that only the release has, and those that only the worker has."""
-    return " and ".join(
-        f"{some_names(names)} {'is' if len(names) == 1 else 'are'} {word}"
-        for names, word in ((answer["missing"], "missing"), (answer["strange"], "not in the release"))
-        if names
-    )

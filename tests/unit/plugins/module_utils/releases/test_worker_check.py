@@ -15,46 +15,12 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_che
     Lack,
     Remote,
     Task,
-    lack,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
 WORKER = Service.from_vars(
     {"name": "w", "command": ["/bin/celery", "worker", "-n", "w@%h", "-Q", "a,b"], "user": "celery"}
 )
-
-
-@pytest.mark.parametrize(
-    ("found", "sentence", "mute"),
-    [
-        ({"lacks": "does not answer", "mute": True}, "does not answer within 9 s", True),
-        (
-            {"lacks": "does not consume from queue a", "but": "it consumes from c"},
-            "does not consume from queue a within 9 s: it consumes from c",
-            False,
-        ),
-        (
-            {"lacks": "has started no task", "but": "3 wait", "mute": True},
-            "has started no task within 9 s: 3 wait",
-            True,
-        ),
-        (
-            {"missing": ["a"], "strange": ["b", "c"]},
-            "has registered different tasks from those in its release: `a` is missing and `b`, `c` are not "
-            "in the release",
-            False,
-        ),
-        (
-            {"missing": list("abcdefg"), "strange": []},
-            "has registered different tasks from those in its release: `a`, `b`, `c`, `d`, `e` and 2 more "
-            "are missing",
-            False,
-        ),
-    ],
-)
-def test_each_lack_is_a_sentence(found: dict[str, Any], sentence: str, mute: bool) -> None:
-    said = lack(found)
-    assert said and (said.after(9), said.mute) == (sentence, mute)
 
 
 def test_a_worker_is_known_by_its_command() -> None:
@@ -122,6 +88,7 @@ def remote(tmp_path: Path) -> Iterator[Callable[..., Remote]]:
             {"active_queues": [[{"name": "a"}, {"name": "c"}]]},
             "does not consume from queue b within 1 s: it consumes from c",
         ),
+        ({"stats": [{"total": {}}], "reserved": [[SELLING]]}, "has started no task within 1 s: 3 wait"),
         (
             {"registered": [["shop.buy"]]},
             "has registered different tasks from those in its release: `shop.sell` is missing and "
