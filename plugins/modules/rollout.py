@@ -106,7 +106,6 @@ RETURN = """
 remarks: {description: Lines that name what was removed., type: list, elements: str, returned: success}
 release: {description: The release that is in use., type: str, returned: success}
 hostname: {description: The name that the host has in the messages., type: str, returned: always}
-replaced: {description: Services that were restarted., type: list, elements: str, returned: success}
 faults: {description: Killed workers with their tasks., type: list, elements: dict, returned: always}
 judged: {description: The runs of each task that the verdict has seen., type: dict, returned: success}
 failed_before: {description: Programs that failed before., type: list, elements: str, returned: success}

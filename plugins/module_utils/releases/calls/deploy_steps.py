@@ -98,9 +98,5 @@ def _as_result(step: Callable[[], Mapping[str, object]]) -> StepResult:
         from ...host.obstacles import explained
 
         error = explained(caught)
-        more: StepResult = {
-            "hostname": socket.gethostname(),
-            "faults": error.result.get("faults", []),
-            "missing": error.result.get("missing", ""),
-        }
-        return {"failed": True, "msg": error.message, "hint": error.hint, "log": error.log, **more}
+        said = {"msg": error.message, "hint": error.hint, "log": error.log, "hostname": socket.gethostname()}
+        return cast(StepResult, {"failed": True, **said, **error.result})

@@ -26,7 +26,6 @@ class Switched(TypedDict):
     changed: bool
     hostname: str
     release: str
-    replaced: list[str]
     remarks: list[str]
     notes: list[dict[str, str]]
     faults: list[dict[str, str]]
@@ -65,7 +64,6 @@ def switch_services(params: RolloutArguments, check: bool = False) -> Switched:
         "changed": changed,
         "hostname": socket.gethostname(),
         "release": (wanted or Release.linked(home)).release,
-        "replaced": rollout.replaced,
         "remarks": removal(rollout.owner, rollout.removed),
         "notes": rolling.notes + trial.notes + (killed if by == UP else []),
         "faults": killed,
