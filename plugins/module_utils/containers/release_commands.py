@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -73,7 +72,7 @@ def pending_releases(record: Path, releases: Sequence[Release]) -> list[Release]
     """Those of the `releases` whose release commands have not yet run in their present image, according to
     the file `record`.
     """
-    recorded = _read_record(record)
+    recorded = files.json_or_empty(record)
     return [
         release
         for release in releases
@@ -104,8 +103,8 @@ def reports(
     result = {}
     for release in releases:
         name = f"{release['label']}: report"
-        recorded = _read_record(record).get(name) or {}
-        trial = [release["image"], hashlib.sha256(Path(release["environment_file"]).read_bytes()).hexdigest()]
+        recorded = files.json_or_empty(record).get(name) or {}
+        trial = [release["image"], files.digest(Path(release["environment_file"]).read_bytes())]
         if recorded.get("trial") != trial:
             try:
                 imported = _import_application(compose, release, is_before_servers)
@@ -157,12 +156,7 @@ def _container(compose: Compose, release: Release) -> ReleaseContainer:
 
 
 def _remember(record: Path, name: str, value: Any) -> None:
-    files.write(record, json.dumps({**_read_record(record), name: value}).encode(), 0o640)
-
-
-def _read_record(record: Path) -> dict[str, Any]:
-    content: dict[str, Any] = json.loads(record.read_text(encoding="utf-8")) if record.exists() else {}
-    return content
+    files.write(record, json.dumps({**files.json_or_empty(record), name: value}).encode(), 0o640)
 
 
 def _mark(release: Release) -> list[str]:

@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import difflib
-import os
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from ..host import files
 from ..messages.tracebacks import MESSAGE_LINES, fatal_exceptions, with_first_cause
 from ..packages import libraries
+from ..services.environment_file import variables_in
 
 ERROR = re.compile(
     r"(?:[A-Za-z_]\w*\.)*[A-Z]\w*(?:Error|Exception|Configured)(?::|$)|(?:fatal )?error: ", re.I
@@ -211,7 +210,7 @@ def _folder_hint(output: str, release: Path, environment_file: str) -> str:
     # No folder below the application's home can be written, nor can any release in it.
     home = release.parent.parent if release.parent.name == "releases" else release
     if home in (path, *path.parents):
-        data = _data(environment_file)
+        data = variables_in(environment_file).get("RABBITRY_DATA")
         own = f"write to {data}, which is $RABBITRY_DATA, or " if data else ""
         inside = path.relative_to(release if release in (path, *path.parents) else home).parts
         folder = next((part for part in inside if part not in ("current", "..")), "FOLDER")
@@ -236,13 +235,6 @@ def _missing_folder_hint(output: str, release: Path) -> str:
         f"the release has no folder `{folder}`: if the application writes there, "
         f"write `celery_app_writable: [{folder}]`; otherwise put the folder into the source"
     )
-
-
-def _data(environment_file: str) -> str:
-    """The folder that the application may write to, from its environment file; "" when it has none."""
-    text = files.text_or_empty(Path(environment_file or os.devnull))
-    match = re.search(r'^RABBITRY_DATA="(.*)"$', text, re.MULTILINE)
-    return match[1] if match else ""
 
 
 def _server_hint(output: str) -> str:

@@ -11,7 +11,7 @@ from contextlib import nullcontext, suppress
 from dataclasses import asdict, dataclass, field, replace
 from itertools import pairwise
 from pathlib import Path
-from typing import TypedDict, cast
+from typing import NotRequired, TypedDict, cast
 
 from ..host import files
 from ..records import current_run
@@ -109,17 +109,14 @@ class InUse(TypedDict):
     dotenv: list[str]
 
 
-class _Running(TypedDict, total=False):
-    running: list[str]
-
-
-class HistoryAnswer(_Running):
+class HistoryAnswer(TypedDict):
     """An application's deployments on a host as JSON: `uses` lists them, and `before` has the release and
     environment that a rollback returns to. `running` are the releases that its processes run.
     """
 
     uses: list[Use]
     before: dict[str, str] | None
+    running: NotRequired[list[str]]
 
 
 class History:

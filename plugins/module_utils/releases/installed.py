@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, TypedDict, cast
 from urllib.parse import unquote, urlsplit
 
+from ..host import files
 from ..host.layout import HERE
 from ..network import tls
 from ..redis.client import NotReady, Refused, Session
@@ -100,10 +101,8 @@ def application(variables: dict[str, str]) -> InstalledApplication:
     note = VersionedDirectory(lib.parent, "release").note(release) if release else None
     if note and note.tried:
         found["module"] = note.tried[-1][1]
-    if not note:
-        with contextlib.suppress(OSError, ValueError, KeyError):
-            existing = json.loads((lib.parent / EXISTING).read_text(encoding="utf-8"))
-            found["module"], note = existing["module"], Note(report=existing["report"])
+    if not note and (existing := files.json_or_empty(lib.parent / EXISTING)):
+        found["module"], note = existing["module"], Note(report=existing["report"])
     if note and note.report is not None:
         return {**found, "report": note.report, "queues": note.report.get("queues", {})}
     if note and note.queues is not None:

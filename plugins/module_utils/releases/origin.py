@@ -87,10 +87,7 @@ def paths(names: Sequence[str]) -> str:
 
 def stored(home: Path, release: str) -> Origin:
     """The origin with which a release was last built on this host."""
-    try:
-        return origin_of(json.loads((home / ORIGINS / f"{release}.json").read_bytes()))
-    except (FileNotFoundError, ValueError):
-        return origin_of()
+    return origin_of(files.json_or_empty(home / ORIGINS / f"{release}.json"))
 
 
 def store(home: Path, release: str, origin: Origin, ledger: Ledger) -> None:

@@ -54,7 +54,7 @@ def notes(module: str, ignored: Sequence[Setting]) -> list[dict[str, str]]:
             notes.append({"message": message, "hint": RESULTS})
     prefixed = [setting for setting in ignored if setting["why"] == "namespace"]
     if prefixed:
-        listed = some((f"{name_with_location(setting)} is `{setting['new']}`" for setting in prefixed), 3)
+        listed = some(map(describe_renaming, prefixed), 3)
         message = f"settings of `{module}` have no effect, as it reads only names without a prefix: {listed}"
         hint = 'app.config_from_object("django.conf:settings", namespace="CELERY")'
         notes.append({"message": message, "hint": hint})

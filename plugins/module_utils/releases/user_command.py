@@ -6,7 +6,6 @@ host starts it, which may be 3.9.
 
 from __future__ import annotations
 
-import grp
 import json
 import os
 import pwd
@@ -71,8 +70,7 @@ def main(home: str, program: str, option: str, host: str, *command: str) -> None
         sys.exit(fault(f"no release of the application is in use on {host} yet", hints.of("up"))[:-1])
     account = pwd.getpwnam(definition["user"])
     if os.geteuid() == 0:
-        groups = [group.gr_gid for group in grp.getgrall() if account.pw_name in group.gr_mem]
-        os.setgroups([account.pw_gid, *groups])
+        os.initgroups(account.pw_name, account.pw_gid)
         os.setgid(account.pw_gid)
         os.setuid(account.pw_uid)
     # Resolve the links, because a deployment may change them while the command runs.

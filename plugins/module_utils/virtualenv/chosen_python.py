@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 from collections.abc import Mapping
 from pathlib import Path
@@ -30,12 +29,9 @@ def earlier(environments: VersionedDirectory) -> Earlier | None:
     digest = repair.in_use(environments)
     if not digest:
         return None
-    version = environments.facts(digest).python
-    with contextlib.suppress(OSError, ValueError, KeyError):
-        recorded = json.loads((environments.records(digest) / RECORD).read_bytes())
-        return Earlier(recorded["path"], version, recorded["asked"])
     # Earlier releases of Rabbitry have not recorded it.
-    return Earlier("", version, None)
+    recorded = files.json_or_empty(environments.records(digest) / RECORD)
+    return Earlier(recorded.get("path", ""), environments.facts(digest).python, recorded.get("asked"))
 
 
 def record(environments: VersionedDirectory, digest: str, python: Python, asked: str, ledger: Ledger) -> None:

@@ -21,10 +21,7 @@ PACKAGES = (".dist-info", ".egg-info", ".egg-link", ".pth", ".py")
 
 def lock_text(environment: Path) -> str:
     """The text of the lock that an environment was built with; "" when it is gone."""
-    try:
-        return (environment / "lock.txt").read_text(encoding="utf-8")
-    except (OSError, ValueError):
-        return ""
+    return files.text_or_empty(environment / "lock.txt")
 
 
 def added(environment: Path, recorded: Manifest) -> list[Path]:

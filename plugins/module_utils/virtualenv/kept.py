@@ -23,8 +23,6 @@ def series(lock: str) -> str:
 def preferred(lock: str, environment: Path, *, only_its_own: bool, is_other_set: bool = False) -> str:
     """Rewrite the stack's `lock` of Celery packages to pin the versions of an existing `environment`. With
     `only_its_own` no other packages are added; with `is_other_set` the lock's packages keep their versions.
-
-    With `only_its_own` it gets no further packages. With `is_other_set` its own versions stay.
     """
     own, there = requirements.lines(lock), requirements.installed(environment)
     names = {line.name for line in own}
