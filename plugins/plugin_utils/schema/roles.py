@@ -31,6 +31,7 @@ RULES: dict[str, dict[str, Any]] = {
     r"(celery_.*|flower)_(user|group)": {"form": "unix group", "empty": False},
     r"(celery_(beat|worker)|flower)_app|celery_app_name": {"form": "application"},
     r".*_wait_for": {"elements": Option("an address", form="address with port", example="db1:5432")},
+    r"celery_app_broker_url": {"empty": False},
     r".*_module": {"form": "module"},
     r".*_(trusted_ca|key|command)": {"lines": True},
     r".*_certificate": {"some_options": dict.fromkeys(("certificate", "key", "ca"), PEM)},
@@ -53,7 +54,7 @@ def take_wrong(values: dict[str, Any], options: Mapping[str, Option]) -> list[Fa
     """Return the faults in the `values` of the variables in `options`, and remove these values."""
     faults: list[Fault] = []
     for name, option in options.items():
-        if name not in values or values[name] is option.default is None:
+        if name not in values or (values[name] is option.default is None and not option.required):
             continue
         value, found = read(name, values[name], _bounded(name, option))
         if found := found or [*(_check_lines(name, value) if name in SETTINGS else ())]:
@@ -68,6 +69,8 @@ def _bounded(name: str, option: Option) -> Option:
     # Ansible accepts a number for a text, but gives it to the role as it is.
     elements = option.elements and replace(option.elements, scalars=False)
     option = replace(option, minimum=0 if option.type == "int" else None, scalars=False, elements=elements)
+    if option.default and (option.choices or option.type == "path"):
+        option = replace(option, empty=False)
     for names, more in RULES.items():
         option = replace(option, **more) if re.fullmatch(names, name) else option
     return option
