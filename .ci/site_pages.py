@@ -15,13 +15,6 @@ from pathlib import Path
 HOME = "README.md"
 LINK = re.compile(r"(?<=\]\()(?!https?:|mailto:)[^)#\s]+")
 FENCED = re.compile(r"(?ms)(^```.*?^```)")
-# {the beginning of a page's path: what its words count in the search}; the first that matches holds.
-WEIGHTS = {
-    r"docs/contributing/|troubleshooting/README|docs/reference/README": 0,
-    r"docs/reference/": 1.5,
-    r"docs/": 3,
-    r"README|roles/|playbooks/|examples/|troubleshooting/": 0.7,
-}
 Menu = list["str | dict[str, str] | dict[str, Menu]"]
 
 
@@ -91,12 +84,6 @@ def for_site(prose: str) -> str:
     return LINK.sub(lambda link: published(link[0]), prose)
 
 
-def with_weight(path: str, page: str) -> str:
-    """A page with its weight in the search as front matter; without one it is not searched."""
-    weight = next((weight for start, weight in WEIGHTS.items() if re.match(start, path)), 0)
-    return f"---\nweight: {weight}\n" + (page[4:] if page.startswith("---\n") else f"---\n{page}")
-
-
 def copy(path: str, folder: Path) -> None:
     """Copy a file into `folder`, and with a page all that it links to."""
     destination = folder / published(path)
@@ -108,7 +95,7 @@ def copy(path: str, folder: Path) -> None:
         return
     parts = FENCED.split(read(path))
     parts[::2] = map(for_site, parts[::2])
-    destination.write_text(with_weight(path, "".join(parts)), encoding="utf-8")
+    destination.write_text("".join(parts), encoding="utf-8")
     for other in linked(path, read(path)):
         if not Path(other).is_file():
             sys.exit(f"error: {path} links to `{other}`, which is not a file")

@@ -16,6 +16,7 @@ theme:
     - navigation.footer
     - navigation.indexes
     - navigation.prune
+    - navigation.sections
     - navigation.tabs
   palette:
     - media: "(prefers-color-scheme: light)"

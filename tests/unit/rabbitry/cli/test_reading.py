@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from rabbitry.cli import help_text, page_text, reading
+from rabbitry.cli import help_text, page_text, reading, search
 from rabbitry.errors import StackError
 
 COMMANDS = ("up", "status", "logs", "dead-letters")
@@ -62,6 +62,28 @@ def test_a_search_names_the_page_among_the_first_and_each_page_opens(shown, word
     pages = re.findall(r"(?m)^  \./inv help (\S+)$", shown(*words))
     assert page in pages[:3] and len(pages) == len(set(pages))
     assert all(re.match(r".+\n=+\n", shown(name)) for name in pages)
+
+
+@pytest.mark.parametrize(
+    ("query", "page"),
+    [
+        ("concurrency", "application.md"),
+        ("how do I purge the queues", "problems.md"),
+        ("bastion", "reference/hosts.md"),
+    ],
+)
+def test_the_guide_comes_first_for_any_form_of_its_words(query, page):
+    assert search.find(query)[0].page == page
+
+
+def test_a_word_finds_the_name_that_has_it_in_two_parts(monkeypatch):
+    monkeypatch.setattr(search, "_pages", lambda: [("a.md", "# A\n## B\nSet `redis_max_memory`.")])
+    assert [hit.place for hit in search.find("maxmemory")] == ["A: B"] and not search.find("redismemory")
+
+
+def test_the_contributors_pages_are_not_searched():
+    assert "molecule" in help_text.page("contributing/tests.md").read_text(encoding="utf-8")
+    assert [hit.page for hit in search.find("molecule") if "contributing" in hit.page] == []
 
 
 @pytest.mark.parametrize(("word", "command"), [("log", "logs"), ("start", "up"), ("concurrency", "")])
