@@ -19,7 +19,7 @@ BLOCKS = re.findall(r"(?s)```\w+\n(.*?)```", text("README.md"))
 FIRST, ADDRESSES, DEV, CALL, SERVICES, VHOST, VHOST_UP, REPAIR, ANSIBLE = BLOCKS
 # test_readme_lines.py runs all tests of `./inv test`. Hosts of tests may have an authority of their own.
 PROFILE = "export PYTEST_ADDOPTS='-k test_readme_is_short' UV_SYSTEM_CERTS=1 PATH=~/.local/bin:$PATH"
-WORKER = "stack-worker-shop-default"
+WORKER = "'stack-worker-shop*'"
 
 
 def commands(block: str) -> list[str]:
