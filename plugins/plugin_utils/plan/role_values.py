@@ -33,7 +33,9 @@ def role_variables(
     found, names = planned(resolver), list(options)
     known = {**resolver.given, **found.values, PLAN: found.plan or NO_PLAN_YET}
     table = yaml.load(TABLE.read_bytes(), LOADER)
-    own = {name: option for name, option in options.items() if known[name] != table.get(name, ...)}
+    # A value from a vault is no `str`, and would be decrypted for the comparison.
+    is_wired = {name: isinstance(known[name], str) and known[name] == table.get(name) for name in names}
+    own = {name: option for name, option in options.items() if not is_wired[name]}
     if found.failures or not found.plan:
         values = resolver.values(names, known)[0]
         return [values], found.failures, take_wrong(values, own)

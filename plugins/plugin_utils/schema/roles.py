@@ -80,7 +80,7 @@ def _check_lines(variable: str, settings: Mapping[object, object]) -> Iterator[F
     """Yield a fault for each setting that is not a name with one line. Its value may be a secret."""
     for key, value in settings.items():
         items = value if isinstance(value, list) and not SETTINGS[variable] else [value]
-        if not isinstance(key, str) or not re.fullmatch(r"[^\s=#]+", key):
+        if not isinstance(key, str) or not re.fullmatch(r"[^\s=#][^\n=]*", key):
             yield Fault(f"`{key}` in `{variable}` is not the name of a setting", f"correct `{variable}`")
         elif not all(isinstance(item, str | int | float) and str(item).isprintable() for item in items):
             what = isinstance(value, list) and SETTINGS[variable]

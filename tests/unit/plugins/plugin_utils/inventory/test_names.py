@@ -153,7 +153,7 @@ def test_a_role_takes_a_number_for_a_size_and_nothing_where_that_is_its_default(
         ("celery_app_index", "https://a", "https://a\nb"),
         ("redis_certificate", {}, {"certificate": "a\nb"}),
         ("redis_settings", {"save": ["1 2", "3 4"], "hz": 20, "appendonly": True}, {"save": {"1": 2}}),
-        ("redis_settings", {}, {"hz": "20\nport 1"}),
+        ("redis_settings", {"client-output-buffer-limit pubsub": "0 0 0"}, {"hz": "20\nport 1"}),
         ("rabbitmq_settings", {"auth_mechanisms.1": "PLAIN"}, {"auth_mechanisms": ["PLAIN"]}),
         ("rabbitmq_settings", {"heartbeat": 30}, {"heartbeat = 30": None}),
         ("rabbitmq_exchanges", [{"vhost": "/", "name": "a", "more": 1}], [{"name": "a"}]),
