@@ -9,7 +9,7 @@ from typing import Any
 
 from ..fault import Fault
 from . import broker
-from .option import Option, read
+from .option import NOTHING, Option, read, refuse
 
 PEM = Option("its PEM text", required=True, lines=True, secret=True)
 VHOST = {"vhost": Option("its virtual host", form="broker name", required=True, example="/")}
@@ -54,9 +54,12 @@ def take_wrong(values: dict[str, Any], options: Mapping[str, Option]) -> list[Fa
     """Return the faults in the `values` of the variables in `options`, and remove these values."""
     faults: list[Fault] = []
     for name, option in options.items():
-        if name not in values or (values[name] is option.default is None and not option.required):
+        if name not in values or option.description.startswith("Internal."):
             continue
         value, found = read(name, values[name], _bounded(name, option))
+        if values[name] is None:
+            # A role gets that as it is, and not its default or an empty mapping.
+            found = [refuse(name, None, option, ValueError(NOTHING))]
         if found := found or [*(_check_lines(name, value) if name in SETTINGS else ())]:
             del values[name]
             faults += found
@@ -64,8 +67,6 @@ def take_wrong(values: dict[str, Any], options: Mapping[str, Option]) -> list[Fa
 
 
 def _bounded(name: str, option: Option) -> Option:
-    if option.description.startswith("Internal."):
-        return replace(option, lines=True)
     # Ansible accepts a number for a text, but gives it to the role as it is.
     elements = option.elements and replace(option.elements, scalars=False)
     option = replace(option, minimum=0 if option.type == "int" else None, scalars=False, elements=elements)

@@ -130,9 +130,11 @@ class Run:
         )
         if not inventory.faults:
             for role in self.options:
-                own = {name: host.role_variables[0].get(name) for name in self.options[role]}
+                own = {
+                    name: one for name, one in host.role_variables[0].items() if name in self.options[role]
+                }
                 if self.before.setdefault(role, None) != own:
-                    self.apply(role, {k: v for k, v in own.items() if v is not None}, host_facts(facts, None))
+                    self.apply(role, own, host_facts(facts, None))
                     self.before[role] = self.before[role] or own
         return [f"{fault.message}\n{fault.hint}" for fault in inventory.faults]
 

@@ -130,9 +130,9 @@ def test_role_variables_are_read_by_their_argument_specs(name: str, value: Any, 
     assert fault.message == message
 
 
-def test_a_role_takes_a_number_for_a_size_and_nothing_where_that_is_its_default() -> None:
+def test_a_role_takes_a_number_for_a_size() -> None:
     options = {key: Option.from_argument_spec(spec) for key, spec in SPEC.items()}
-    good = {"redis_max_memory": 1000, "redis_users": [], "redis_port": None, "redis_level": "a"}
+    good = {"redis_max_memory": 1000, "redis_users": [], "redis_level": "a"}
     assert take_wrong(good, options) == []
 
 
@@ -142,6 +142,7 @@ def test_a_role_takes_a_number_for_a_size_and_nothing_where_that_is_its_default(
         ("monitoring_port", "9091", 70000),
         ("redis_start_timeout", 5, 0),
         ("backup_weeks", 0, -1),
+        ("rabbitmq_settings", {}, None),
         ("rabbitmq_log_level", "debug", ""),
         ("celery_beat_schedule_dir", "/srv/beat", ""),
         ("monitoring_files", "files", None),
