@@ -19,7 +19,7 @@ from rabbitry.stack.variable_files import group_file
 
 VARIABLE = "stack_default_logins"
 WHO = (
-    "The default logins are Redis without a password, and `guest` on `/` in RabbitMQ. They let in every\n"
+    "The default logins are Redis without a password, and `guest` on `/` in RabbitMQ. They let in every "
     "account of this machine, which can then read and change the keys of all projects in Redis."
 )
 ON = "on: `guest`, and Redis without a password; `./inv up --no-default-logins` turns them off"
