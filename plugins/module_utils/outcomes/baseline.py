@@ -105,13 +105,20 @@ class Baseline:
         a few, still fail unusually often, with the same exception, and at least half as often.
         """
         usual, now = share_of(self.usual, with_retries=True), self.failures(new)[1].part
-        exception, bad, is_same = new.exception, 0, False
+        exception, bad, same = new.exception, 0, 0
+        # Among a task's frequent failures, those of an outage stand out only by their exception.
+        usual_same = (
+            Share(self.usual.exceptions.get(exception, 0) + self.usual.retried, usual.runs)
+            if exception
+            else usual
+        )
         for count, run in enumerate(sorted(old.latest, reverse=True)[: 2 * LATEST], 1):
             bad += run.outcome != SUCCEEDED
-            is_same |= run.outcome != SUCCEEDED and exception in (run.exception, None)
+            same += run.outcome != SUCCEEDED and exception in (run.exception, None)
             if not bad and count * now >= LEAST_OLD_RUNS:
                 break
-            if is_same and bad / count >= now / 2 and chance(usual, Share(bad, count)) < OUTAGE:
+            tests = (usual, Share(bad, count)), (usual_same, Share(same, count))
+            if same and bad / count >= now / 2 and any(chance(*test) < OUTAGE for test in tests):
                 return True
         return False
 

@@ -115,6 +115,11 @@ def test_an_outage_excuses_only_its_own_failures_while_it_lasts(old, new, is_exc
     assert (verdict.outages, any(found)) == (({"work"}, False) if is_excused else (set(), True))
 
 
+@pytest.mark.parametrize(("old", "is_excused"), [("N.O.." * 10, True), ("O.O.." * 10, False)])
+def test_an_outage_shows_among_frequent_usual_failures_by_its_exception(old, is_excused):
+    assert past(7000, 3000).fails_too(ran(old), ran("NON.." * 10)) == is_excused
+
+
 def test_an_excuse_ends_during_the_watch():
     verdict = Verdict({"work": past(9000, 3)}, {}, 0)
     for old, outages in (("OOO", {"work"}), ("OOO.....", set())):

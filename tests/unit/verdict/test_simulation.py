@@ -85,7 +85,7 @@ def check_outages(cells, times):
     every = Counter(result.outage for result in results)
     back = Counter(result.outage for result in results if result.is_taken_back)
     print("\noutages:", {kind or "not begun": f"{back[kind]} of {number}" for kind, number in every.items()})
-    assert back[""] == 0 and back["met"] < every["met"] / 500
+    assert back[""] == 0 and back["met"] < every["met"] / 1000
 
 
 def check_bad(name, cells):
