@@ -140,6 +140,8 @@ def test_the_other_ways_take_all_hosts_back_too(shop, way):
         words += ["-e", "rabbitry_app=app"] if way == "deploy.yml" else []
         said = shop.site.run(words, seconds=900, check=False)
         print(said.text, flush=True)
+        if way == "site.yml":  # it has not finished, so `deploy` would refuse
+            shop.site.run([*words, "-e", "rabbitry_keeps_releases=true"], seconds=900)
     assert said.rc == (1 if way == "up" else 2) and re.search(r"`shop.order` failed in .* on w2 ", said.text)
     assert (shop.releases(), shop.settings()) == (before, settings)
     assert re.search(r"runs on (w1, w2, )?w3", said.text)
