@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
 from typing import Any
+from urllib.parse import quote
 
 from rabbitry.messages.found import RESERVED, RUNNING, SCHEDULED, Found, matches_task
 from rabbitry.messages.task_message import seconds
 from rabbitry.servers.clients import Clients
+from rabbitry.servers.http import Refused
 
-# Seconds in which workers answer, of which nobody knows how many there are.
+# Seconds in which a worker that listens answers.
 ANSWER = 1.5
 
 
@@ -60,9 +63,31 @@ def tell(clients: Clients, command: str, arguments: Mapping[str, Any]) -> None:
 def ask(
     clients: Clients, question: str, limit: int | None = None, arguments: Mapping[str, Any] | None = None
 ) -> dict[str, Any]:
-    """Broadcast a control command to the workers, and return their replies by node name."""
+    """Broadcast a control command to the workers, and return their replies by node name. The wait ends with
+    `limit` replies, or else when all workers that listen have replied.
+    """
+    limit = limit or listening(clients)
     answers = _broadcast(clients, question, arguments=arguments, reply=True, timeout=ANSWER, limit=limit)
     return {node: answer for reply in answers or [] for node, answer in reply.items()}
+
+
+def listening(clients: Clients) -> int | None:
+    """How many workers get control commands, with those that were started by hand; None if that is unknown.
+
+    Each binds a queue to the exchange of these commands.
+    """
+    stack = clients.stack
+    exchange = f"{stack.app.client.control_exchange}.pidbox"
+    if not stack.has_amqp:
+        with clients.celery.connection_for_read() as connection:
+            # Redis may have lost a binding of a worker that still listens.
+            return max(len(connection.default_channel.get_table(exchange)), len(stack.app.workers)) or None
+    if stack.endpoints.management:
+        # A broker whose API does not answer may still pass the question on.
+        with suppress(OSError, Refused):
+            path = f"exchanges/{stack.app.path}/{quote(exchange, safe='')}/bindings/source"
+            return len(clients.management(path)) or None
+    return None
 
 
 def _broadcast(clients: Clients, command: str, **options: Any) -> Any:

@@ -6,6 +6,8 @@ from contextlib import nullcontext
 from types import SimpleNamespace
 from typing import Any
 
+import pytest
+
 from rabbitry.messages import workers
 from tests.unit.shared.stack.stack_document import stack
 
@@ -23,7 +25,7 @@ class Control:
 
     def broadcast(self, question: str, arguments: Any, **options: Any) -> list[dict[str, Any]]:
         assert (options["connection"], self.mailbox.producer_pool) == ({"confirm_publish": False}, None)
-        self.told[question] = arguments
+        self.told[question], self.limit = arguments, options["limit"]
         answers: dict[str, list[Any]] = {
             "active": [RUNS],
             "reserved": [WAITS, LATER],
@@ -33,12 +35,12 @@ class Control:
         return [{"default@a": answers[question]}, {"math@a": []}]
 
 
-def clients(control: Control) -> Any:
+def clients(control: Control, bindings: Any = lambda path: [{}, {}]) -> Any:
     def connection(transport_options: dict[str, bool]) -> Any:
         return nullcontext(transport_options)
 
     celery = SimpleNamespace(control=control, connection_for_write=connection)
-    return SimpleNamespace(stack=stack(), celery=celery)
+    return SimpleNamespace(stack=stack(), celery=celery, management=bindings)
 
 
 def test_each_task_is_told_once() -> None:
@@ -56,3 +58,21 @@ def test_all_workers_are_told_to_revoke() -> None:
     control = Control()
     assert workers.revoke(clients(control), ["one"], terminate=True) == 2
     assert control.told["revoke"] == {"task_id": ["one"], "terminate": True, "signal": "SIGTERM"}
+
+
+def refuse(path: str) -> None:
+    raise ConnectionRefusedError
+
+
+@pytest.mark.parametrize(
+    ("bindings", "limit"),
+    [
+        ({"exchanges/app/celery.pidbox/bindings/source": [{}, {}, {}]}.get, 3),
+        (lambda _: [], None),
+        (refuse, None),
+    ],
+)
+def test_a_question_ends_when_all_workers_that_listen_have_answered(bindings: Any, limit: int | None) -> None:
+    control = Control()
+    workers.ask(clients(control, bindings), "active")
+    assert control.limit == limit
