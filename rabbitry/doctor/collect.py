@@ -6,7 +6,7 @@ import json
 import os
 import time
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TypedDict
 
@@ -21,12 +21,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.red
     is_settling,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.from_json import as_data
-from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
-from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.connections import connect
-from rabbitry.connections.connection import Connection
 from rabbitry.controller import own_shell, programs
 from rabbitry.errors import Fault, StackError
 from rabbitry.hosts import ask
@@ -35,8 +32,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Stack
 
 ROLES = ("app", "admin", "monitor", "redis", "flower")
-# Seconds in which a host must have run its tools.
-TOOLS = 40.0
 SETTLING_PAUSE = 3.0
 
 
@@ -60,10 +55,12 @@ class StackEvidence:
     """The applications that were left out of `stack`, because the command is for a project."""
 
 
-def from_hosts(environment: Environment) -> StackEvidence:
-    """Collect the evidence of every host of the environment, without changing a host."""
+def from_hosts(environment: Environment, *, tries_tools: bool = False) -> StackEvidence:
+    """Collect the evidence of every host of the environment, without changing a host. With `tries_tools` the
+    servers' tools are run meanwhile.
+    """
     stack = current(environment)
-    answers, faults = ask.all_hosts(environment, stack, "evidence.collect", ROLES)
+    answers, faults = ask.all_hosts(environment, stack, "evidence.collect", ROLES, tries_tools=tries_tools)
     if (name := connect.broker_here(stack)) in answers and (facts := answers[name]["sections"].get("facts")):
         facts["caller"] = as_data(own_shell.look()) if _has_tools_on_path(facts) else None
     document: SavedEvidence = {
@@ -82,26 +79,6 @@ def _has_tools_on_path(facts: Mapping[str, object]) -> bool:
     # On Linux the role `shell_path` has a ledger unless the inventory turns it off.
     ours = facts.get("ours")
     return isinstance(ours, list) and (programs.is_mac() or "shell_path" in ours)
-
-
-def with_tools(environment: Environment, collected: StackEvidence) -> StackEvidence:
-    """Run the servers' tools on each host that has them on PATH, and add those that fail to its evidence."""
-    documents = collected.document.get("evidence", [])
-    facts = {one["host"]: own for one in documents if (own := one["sections"].get("facts"))}
-    hosts = [host for host in collected.stack.hosts if _has_tools_on_path(facts.get(host.name, {}))]
-    hosts = [host for host in hosts if {"brokers", "backends"} & {*host.groups}]
-    if not hosts:
-        return collected
-
-    def run(connection: Connection) -> object:
-        names = [service.name for service in connection.host.services]
-        return connection.call(Call("facts.evidence.tools", "failing", {"services": names}), TOOLS)
-
-    results = connect.each(connect.to_all(environment, collected.stack, hosts), run)
-    report.warnings(results.faults)
-    for name, failed in results.answers.items():
-        facts[name]["failed_tools"] = failed
-    return replace(collected, evidence=[Evidence.from_data(one) for one in documents])
 
 
 def after_fix(environment: Environment) -> StackEvidence:

@@ -37,7 +37,12 @@ COLLECTORS = {
 
 
 def all_hosts(
-    environment: Environment, stack: Stack, collector: str, roles: Collection[str]
+    environment: Environment,
+    stack: Stack,
+    collector: str,
+    roles: Collection[str],
+    *,
+    tries_tools: bool = False,
 ) -> tuple[dict[str, Any], Sequence[Fault]]:
     """Run a function that collects facts on every host. Returns the answers by host name, and the faults of
     the hosts without an answer; raises StackError when no host answers.
@@ -66,9 +71,15 @@ def all_hosts(
         if collector.startswith("evidence."):
             facts = connection.facts(logs=collector == "evidence.collect")
             host = connection.host.name
-            question = {"stack": document, "secrets": passwords, "host": host, "docker": facts}
+            question: dict[str, object] = {
+                "stack": document,
+                "secrets": passwords,
+                "host": host,
+                "docker": facts,
+            }
             here = pages if connection.host.is_local else {}
-            arguments["question"] = {**question, "chosen": chosen, "starting": starting, "pages": here}
+            question |= {"chosen": chosen, "starting": starting, "pages": here, "tries_tools": tries_tools}
+            arguments["question"] = question
         return connection.call(Call(*COLLECTORS[collector], arguments), seconds)
 
     connections = connect.to_all(environment, stack)

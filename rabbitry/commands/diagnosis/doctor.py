@@ -61,13 +61,12 @@ def doctor(
     """
     began = time.monotonic()
     chosen = choose(slug.split())
+    tries = "host/tool_fails" in chosen
     try:
-        collected = collect.read(Path(from_)) if from_ else collect.from_hosts(environment)
+        collected = collect.read(Path(from_)) if from_ else collect.from_hosts(environment, tries_tools=tries)
     except StackError as error:
         error.exit_code = BLIND
         raise
-    if not from_ and "host/tool_fails" in chosen:
-        collected = collect.with_tools(environment, collected)
     if save:
         collect.write(collected, Path(save))
     findings = examine(collected, chosen, host)

@@ -231,7 +231,7 @@ def test_all_views_have_the_command_of_the_cause(
     (command,) = [one.command for one in doctor.examine(collected, doctor.choose(()))]
     assert command.startswith(wanted)
 
-    monkeypatch.setattr(status.collect, "from_hosts", lambda _: collected)
+    monkeypatch.setattr(status.collect, "from_hosts", lambda *_, **__: collected)
     overview = status._with_causes(None, overview_of(JUDGE.stack, {"localhost": seen}))
     assert {one.hint for one in status.faults_of(overview)} == {command}
 

@@ -11,19 +11,35 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import fields, is_dataclass
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 from ...checks.evidence import SCHEMA, Evidence, HostDocument
 from ...from_json import as_data
+from ...host.layout import HERE
 from ...messages import masking
+from ...records.ledger import Ledger
 from ...stack.model import Stack
 from ...waiting import in_time
 from ..drift import verify
 from ..preflight import host_facts
 from ..preflight.answer import HostFacts
-from ..sections.host import FactsSection
+from ..sections.host import FactsSection, FailedTool
 from ..sections.rabbitmq import BrokerDetails
 from ..sections.services import Pulse, ServiceState
-from . import app, backups, certificates, failing, hosts, logs, processes, rabbitmq, redis, status, system
+from . import (
+    app,
+    backups,
+    certificates,
+    failing,
+    hosts,
+    logs,
+    processes,
+    rabbitmq,
+    redis,
+    status,
+    system,
+    tools,
+)
 from .question import DockerFacts, Question
 
 # Seconds after which a section counts as hanging; the requests in the sections have shorter limits.
@@ -50,6 +66,15 @@ def _facts(question: Question) -> HostFacts:
     )
     facts["drift"] = [change for change in facts["drift"] if has_rabbitmq or change["owner"] != "rabbitmq"]
     return facts
+
+
+def _failing_tools(question: Question) -> list[FailedTool]:
+    """Run the tools of this host's servers, if that is asked for and Rabbitry has put them on PATH."""
+    if not question.tries_tools or question.docker or question.stack.found:
+        return []
+    # On Linux the role `shell_path` has a ledger unless the inventory turns it off.
+    is_on_path = HERE.prefix or Ledger("shell_path", question.ledgers).entries
+    return tools.failing(question.services) if is_on_path else []
 
 
 def _states(question: Question) -> Pulse:
@@ -126,9 +151,12 @@ def collect(question: Question, collectors: Collectors | None = None) -> HostDoc
             return None, f"{type(error).__name__}: {error}"
 
     seconds = DEADLINE + (app.deadline(question) - app.DEADLINE)
-    answers = dict.fromkeys(collectors, (None, f"took longer than {seconds:g} s")) | in_time(
-        {name: partial(ask, collector) for name, collector in collectors.items()}, seconds
-    )
+    answers: dict[str, tuple[Any, str]] = dict.fromkeys(collectors, (None, f"took longer than {seconds:g} s"))
+    asked = {**collectors, "tools": _failing_tools}
+    answers |= in_time({name: partial(ask, collector) for name, collector in asked.items()}, seconds)
+    failed_tools, _ = answers.pop("tools", (None, ""))
+    if failed_tools and (facts := answers["facts"][0]):
+        facts["failed_tools"] = failed_tools
     seen = Evidence.of(
         {name: one for name, (one, _) in answers.items()}, host=question.host, time=time.time()
     )

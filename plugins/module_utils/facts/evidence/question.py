@@ -65,6 +65,8 @@ class Question:
     """The applications whose workers `dev` is starting."""
     pages: Mapping[str, str] = field(default_factory=dict)
     """{APPLICATION/PROCESS: URL} of the web servers that `dev` runs on this host."""
+    tries_tools: bool = False
+    """Whether the servers' command-line tools are run, which takes a start of Erlang."""
 
     @classmethod
     def from_data(cls, data: Mapping[str, Any]) -> Question:

@@ -60,7 +60,7 @@ def test_a_worker_that_fails_later_is_a_finding_of_status(found, dev, chosen, mo
 
 
 def test_doctor_does_not_count_the_checks_of_a_host(found, chosen, monkeypatch, capsys) -> None:
-    monkeypatch.setattr(collect, "from_hosts", lambda _: collect.StackEvidence(chosen, (), (), {}))
+    monkeypatch.setattr(collect, "from_hosts", lambda *_, **__: collect.StackEvidence(chosen, (), (), {}))
     monkeypatch.setattr(doctor, "examine", lambda *_: [])
     assert doctor.doctor(found, "redis") == 0
     assert "no problem found: checked the project's servers in " in capsys.readouterr().out

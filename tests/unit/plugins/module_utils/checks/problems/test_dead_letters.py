@@ -37,7 +37,9 @@ def test_doctor_names_them(
         {"vhost": "theirs", "name": "tasks.dead", "ready": 500},
     ]
     evidence = [host_evidence(host.name, 0.0, {"rabbitmq": {"queues": queues}}) for host in stack().hosts]
-    monkeypatch.setattr(collect, "from_hosts", lambda _: collect.StackEvidence(stack(), evidence, (), {}))
+    monkeypatch.setattr(
+        collect, "from_hosts", lambda *_, **__: collect.StackEvidence(stack(), evidence, (), {})
+    )
     assert doctor.doctor(Environment("local", Path("inventory/local.yml")), SLUG) == code
     out = capsys.readouterr().out
     assert said in out and ("./inv dead-letters" in out) is bool(number)

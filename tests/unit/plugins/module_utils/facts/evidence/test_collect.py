@@ -5,13 +5,16 @@ from __future__ import annotations
 import os
 import threading
 import time
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import collect, logs, status
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import Question
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.host import FailedTool
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.sections.services import ServiceState
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import control, log_lines, supervisor
 
 from tests.unit.shared.stack.stack_document import SECRETS, stack
@@ -206,3 +209,20 @@ def test_a_paused_broker_tells_why_after_many_lines_and_after_hours(
     monkeypatch.setattr(supervisor, "logs", lambda *_: list(lines))
     monkeypatch.setattr(time, "time", lambda: now)
     assert logs.collect(question)["rabbitmq-server"].count(pause) == (not serves_again)
+
+
+@pytest.mark.parametrize(("asked", "on_path"), [(True, True), (True, False), (False, True)])
+def test_the_tools_are_run_if_that_is_asked_for_and_they_are_on_path(
+    question: Question, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, asked: bool, on_path: bool
+) -> None:
+    failed = FailedTool(service="redis-server", command="redis-cli --version", lines=["no"])
+    monkeypatch.setattr(collect.tools, "failing", lambda _: [failed])
+    ledger = Ledger("shell_path" if on_path else "redis", tmp_path)
+    ledger.record("file", "/etc/profile.d/rabbitry.sh")
+    ledger.save()
+    found = collect.collect(
+        replace(question, tries_tools=asked, ledgers=tmp_path), {"facts": lambda _: {"ours": []}}
+    )
+    assert list(found["sections"]) == ["facts"]
+    tools = found["sections"]["facts"].get("failed_tools", [])
+    assert [tool["command"] for tool in tools] == (["redis-cli --version"] if asked and on_path else [])
