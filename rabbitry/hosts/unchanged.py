@@ -208,6 +208,7 @@ def inputs(environment: Environment, recorded: RunRecord, key: Inputs, before: f
     total = hashlib.sha256(repr((inventory, of_paths, hosts, environment.app())).encode())
     # The run itself writes these, so their content counts and not their time.
     stored = {*map(Path, read["stored"]), environment.in_use, state / "applications.json"}
+    stored |= {environment.stack, environment.secrets}
     for path in sorted({*stored, *(state / "secrets").rglob("*"), *(state / projects.DIRECTORY).glob("*")}):
         total.update(hashlib.sha256(path.read_bytes()).digest() if path.is_file() else b"-")
     return total.hexdigest()
