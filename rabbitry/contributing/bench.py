@@ -20,7 +20,7 @@ def names() -> list[str]:
 def bench(name: str = "provision", argv: Sequence[str] = tuple(sys.argv)) -> int:
     """Run one measurement with the options that follow its name in `argv`, and return its exit code.
 
-    --name, -n: `change`, `dev`, `provision`, `scale`, `throughput` or `topology`; also without the option
+    --name, -n: `change`, `commands`, `dev`, `provision`, `scale` or `throughput`; also without the option
     """
     if name not in names():
         raise StackError(f"no measurement `{name}`; known: {', '.join(names())}", f"./inv bench {names()[0]}")

@@ -1,0 +1,145 @@
+"""Measures each command on a small and a large stack, beside `rabbitmqctl` or beside `status`."""
+
+from __future__ import annotations
+
+import argparse
+import json
+import os
+import statistics
+import sys
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import dataclass
+
+from tests.bench import earlier
+from tests.support import ssh
+from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
+from tests.support.docker import CommandFailed
+from tests.support.hosts import Host
+from tests.support.images import SUITES, why_not_built
+from tests.support.systems import Suite
+
+Seconds = dict[str, list[float]]
+DEADLINE = 300
+BY_HAND, STATUS = "rabbitmqctl, three calls", "status"
+RABBITMQCTL = """
+rabbitmqctl add_vhost hand && echo by-hand | rabbitmqctl add_user hand
+rabbitmqctl set_permissions -p hand hand '.*' '.*' '.*'
+"""
+# {a job: the ratio that is wanted}. Each of these adds one user and one virtual host.
+CHANGES = {"topology": 1.5, "up": 2.0, "site.yml": 3.0}
+LOOKS = {"tasks": 2.0, "describe": 2.0, "doctor": 2.0, "topology --plan": 2.0}
+OTHERS = ("up", "up --check", "smoke", "backup", "logs", "schedule", "secrets", "nodes", "env")
+
+
+def main(arguments: Sequence[str]) -> int:
+    parser = argparse.ArgumentParser(prog="./inv bench commands", description=__doc__)
+    parser.add_argument("--suite", choices=SUITES, default="trixie")
+    parser.add_argument("--repeat", type=int, default=3)
+    parser.add_argument("--sizes", type=int, nargs="+", default=[20, 200], help="numbers of users and vhosts")
+    parser.add_argument("--ssh", action="store_true", help="run the commands on another host, over ssh")
+    earlier.add_option(parser)
+    options = parser.parse_args(arguments)
+    if reason := why_not_built():
+        print(f"error: {reason}", file=sys.stderr)
+        return 1
+    try:
+        with ExitStack() as hosts:
+            start = over_ssh if options.ssh else on_one_host
+            commits = ["", options.beside] if options.beside else [""]
+            stacks = [hosts.enter_context(start(options.suite, commit)) for commit in commits]
+            for size in sorted(options.sizes):
+                print(table(size, *measure(stacks, size, options.repeat)), end="\n\n", flush=True)
+    except CommandFailed as failure:
+        print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
+        return 1
+    print(f"on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")
+    return 0
+
+
+@dataclass
+class Stack:
+    """The environment `name` on `host`, whose commands `user` runs in the `clone` on `controller`."""
+
+    host: Host
+    controller: Host
+    clone: str = CLONE
+    name: str = "local"
+    user: str = "root"
+    size: int = 0
+
+    def declare(self, size: int) -> None:
+        """Write that many users into the inventory, each with a virtual host of its own."""
+        self.size, rights = size, {"configure": ".*", "write": ".*", "read": ".*"}
+        names = [f"team{number}" for number in range(size)]
+        variables = {
+            "stack_vhosts": [{"name": name} for name in names],
+            "stack_users": [{"name": name, "permissions": [{"vhost": name, **rights}]} for name in names],
+        }
+        self.controller.write(f"{self.clone}/inventory/group_vars/{self.name}.yml", json.dumps(variables))
+
+    def seconds(self, job: str) -> float:
+        if job == BY_HAND:
+            took = self.host.run(["sh", "-ec", RABBITMQCTL], env=ENVIRONMENT).seconds
+            self.host.run("rabbitmqctl delete_user hand && rabbitmqctl delete_vhost hand", env=ENVIRONMENT)
+            return took
+        by_hand = [".venv/bin/ansible-playbook", "-i", f"inventory/{self.name}.yml", "playbooks/site.yml"]
+        words = by_hand if job == "site.yml" else ["./inv", *job.split(), "--env", self.name]
+        variables = {**ENVIRONMENT, **({} if self.user == "root" else {"HOME": ssh.HOME})}
+        return self.controller.run(
+            words, cwd=self.clone, user=self.user, env=variables, seconds=DEADLINE
+        ).seconds
+
+
+@contextmanager
+def on_one_host(suite: Suite, commit: str) -> Iterator[Stack]:
+    with Checkout.fresh("bench", suite) as checkout:
+        earlier.check_out(commit, checkout.host, CLONE)
+        yield Stack(checkout.host, checkout.host)
+
+
+@contextmanager
+def over_ssh(suite: Suite, commit: str) -> Iterator[Stack]:
+    with ssh.site(suite, ["web1"], label="bench") as site:
+        earlier.check_out(commit, site.controller, ssh.CLONE, ssh.USER)
+        site.write("inventory/bench.yml", ssh.everything(["web1"], "ops", "bench"))
+        yield Stack(site.targets["web1"], site.controller, ssh.CLONE, "bench", ssh.USER)
+
+
+def measure(stacks: Sequence[Stack], size: int, repeat: int) -> list[Seconds]:
+    """For each stack the seconds of each job, `repeat` times by turns. The looks follow an `up`."""
+    for stack in stacks:
+        stack.declare(size)
+        stack.seconds("up")
+    found: list[Seconds] = [defaultdict(list) for _ in stacks]
+    for turn in range(1, repeat + 1):
+        for job in (STATUS, *LOOKS, *OTHERS, BY_HAND):
+            for stack, seconds in zip(stacks, found, strict=True):
+                seconds[job].append(stack.seconds(job))
+        for job in ("topology", "site.yml", "up"):
+            for stack, seconds in zip(stacks, found, strict=True):
+                stack.declare(stack.size + 1)
+                seconds[f"one more user by {job}"].append(stack.seconds(job))
+        print(f"{size} users, turn {turn} of {repeat}: done", file=sys.stderr, flush=True)
+    return found
+
+
+def table(size: int, seconds: Seconds, before: Seconds | None = None) -> str:
+    """The medians and their ratios, for people; `before` are the seconds of an earlier commit."""
+    changes = {f"one more user by {job}": goal for job, goal in CHANGES.items()}
+    lines = [f"{f'{size} users and virtual hosts':<30} {'median':>7} {'ratio':>6} {'goal':>5}"]
+    lines[0] += f" {'earlier':>8} {'now / earlier':>14}" if before else ""
+    for base, goals in ((BY_HAND, changes), (STATUS, LOOKS | dict.fromkeys(OTHERS, 0.0))):
+        for job, goal in {base: 0.0, **goals}.items():
+            now = statistics.median(seconds[job])
+            line = f"{job:<30} {now:>5.1f} s {now / statistics.median(seconds[base]):>6.2f} {goal or '':>5}"
+            if before:
+                then = statistics.median(before[job])
+                line += f" {then:>6.1f} s {now / then:>14.2f}"
+            lines.append(line)
+    return "\n".join(lines)
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
