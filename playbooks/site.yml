@@ -93,7 +93,7 @@
   hosts: "{{ 'rabbitry_watching' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
-  any_errors_fatal: "{{ groups.rabbitry_in_turn | default([]) | length > 0 }}"
+  any_errors_fatal: true
   tasks:
     - name: Start the watcher
       ansible.builtin.include_tasks: tasks/watch.yml
@@ -111,10 +111,7 @@
   vars: {rabbitry_inner: true}
   tasks:
     - name: Take back the access that is no longer declared
-      ansible.builtin.include_role:
-        name: rabbitry.stack.rabbitmq
-        tasks_from: revoke_access
-        rolespec_validate: false
+      ansible.builtin.import_tasks: tasks/revoke_access.yml
 
 # This removes the former password, which no program uses any more.
 - name: Settings of Redis

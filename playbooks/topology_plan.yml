@@ -3,21 +3,19 @@
   ansible.builtin.import_playbook: validate.yml
 
 - name: Managed broker
-  hosts: workers
+  hosts: "{{ 'rabbitry_managing' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   tasks:
     - name: Compare the broker with what is declared
       ansible.builtin.include_tasks: tasks/declare_managed.yml
       vars:
         managed_plans: true
-      when: rabbitry_plan.broker.is_managed
 
     - name: Return the differences to the command
       ansible.builtin.set_stats:
         data:
           rabbitry_answers: "{{ {rabbitry_plan.broker.hosts[0]: {'answers': true, 'plan': managed_objects.plan, 'undeclared': [], 'recorded': false}} }}"
       run_once: true
-      when: rabbitry_plan.broker.is_managed
 
 - name: Plan
   hosts: brokers
@@ -29,6 +27,7 @@
       ansible.builtin.include_role:
         name: rabbitry.stack.rabbitmq
         tasks_from: plan
+        rolespec_validate: false
       when: ansible_facts.rabbitry.stale or (stack_prune and ansible_facts.rabbitry.undeclared | length > 0)
 
     - name: Return the host's differences to the command

@@ -33,3 +33,14 @@
       rescue:
         - name: Name the hosts that were not changed
           ansible.builtin.import_tasks: ../tasks/go_on_with_next_host.yml
+
+- name: RabbitMQ
+  hosts: "{{ 'rabbitry_objects:!rabbitry_rabbitmq' | rabbitry.stack.known_groups(groups) }}"
+  gather_facts: false
+  become: true
+  tasks:
+    - name: Declare only the broker's accounts and queues
+      ansible.builtin.include_role:
+        name: rabbitry.stack.rabbitmq
+        tasks_from: topology
+        rolespec_validate: false

@@ -3,7 +3,7 @@
   hosts: "{{ 'rabbitry_stale:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
-  any_errors_fatal: &stops "{{ groups.rabbitry_in_turn | default([]) | length > 0 }}"
+  any_errors_fatal: true
   tasks:
     # The host's record must include the queues that this run has found in the applications. RabbitMQ starts meanwhile.
     - &check_again
@@ -19,16 +19,16 @@
   tags: [rabbitmq]
   gather_facts: false
   become: true
-  any_errors_fatal: *stops
+  any_errors_fatal: true
   tasks:
     - name: Wait for RabbitMQ
       ansible.builtin.include_tasks: ../tasks/wait_for_broker.yml
 
 - name: Start
-  hosts: "{{ 'rabbitry_stale:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
+  hosts: "{{ 'rabbitry_starting:!rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
   gather_facts: false
   become: true
-  any_errors_fatal: *stops
+  any_errors_fatal: true
   vars: {rabbitry_outcome: the services are ready}
   tasks:
     - &wait

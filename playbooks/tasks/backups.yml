@@ -16,4 +16,4 @@
         name: rabbitry.stack.backup
       vars:
         service_wait: false
-      when: "'rabbitry_stale' in group_names"
+      when: "'rabbitry_starting' in group_names"

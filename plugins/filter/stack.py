@@ -45,6 +45,7 @@ from ..plugin_utils.stack import (
     urls,
 )
 from ..plugin_utils.tags import shared_tag
+from ..plugin_utils.topology import topology_applies
 from ..plugin_utils.work_groups import known_groups, work_groups
 
 FILTERS: dict[str, Callable[..., Any]] = {
@@ -94,6 +95,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
         host_order,
         known_groups,
         shared_tag,
+        topology_applies,
         work_groups,
         urls.amqp_url,
     )

@@ -106,6 +106,7 @@ changes:
   elements: str
   returned: always
 undeclared: {description: Undeclared objects of the broker., type: list, elements: str, returned: always}
+has_undeclared_access: {description: Whether a user or right is undeclared., type: bool, returned: success}
 kept:
   description: Undeclared objects that O(prune) did not delete, with the reason.
   type: list
@@ -292,13 +293,12 @@ def outcome(
     """
     changes = pruning.changes + changes
     ours = [*pruning.changes, *former_grants(module, ledger, exported)]
-    remaining = [
-        str(change) for change in surplus(module.params["definitions"], exported) if change not in ours
-    ]
+    spare = surplus(module.params["definitions"], exported)
     return {
         "changed": bool(changes or other_changes),
         "changes": other_changes + [str(change) for change in changes],
-        "undeclared": remaining,
+        "undeclared": [str(change) for change in spare if change not in ours],
+        "has_undeclared_access": any(change.kind in grants.ACCESS for change in (*spare, *ours)),
         "kept": pruning.kept,
         "diff": definitions.diff(changes, other_changes),
     }

@@ -29,6 +29,7 @@ class Host(Work):
 class Plan(TypedDict):
     """The keys of a host's plan that decide the groups. plan/make.py defines the whole plan."""
 
+    groups: Collection[str]
     apps: list[App]
     by_app: Mapping[str, Mapping[str, Mapping[str, object]]]
     broker: Mapping[str, object]
@@ -41,15 +42,22 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
     """Return the groups that say which plays have work on a host. `host` is preflight's fact `rabbitry`,
     `plan` the host's plan, `groups` are its groups in the inventory, and `watch` is `stack_watch`.
     """
-    roles, is_contained = host["roles"], host["supervisor"] == "compose"
+    roles, is_contained = [] if host["only_objects"] else host["roles"], host["supervisor"] == "compose"
     is_stale = host["stale"] and not is_contained
+    is_starting = is_stale and not host["only_objects"]
+    is_managing = plan["broker"]["is_managed"] and "workers" in groups
     has_servers = "rabbitmq" in roles or "redis" in roles
     has_packages = any(app["packages"] for app in plan["apps"])
     has_uv = all(of_app["celery_app"]["uv"] for of_app in plan["by_app"].values())
     excluded = host.get("excluded", [])
     has_work = {
         "rabbitry_contained": is_contained,
+        "rabbitry_broker": "brokers" in plan["groups"],
+        "rabbitry_managing": is_managing,
         "rabbitry_stale": is_stale,
+        # Its services may be started or restarted.
+        "rabbitry_starting": is_starting,
+        "rabbitry_objects": host["only_objects"] and "rabbitmq" in host["roles"],
         "rabbitry_settled": not is_stale and not is_contained,
         "rabbitry_narrowed": is_stale and bool(excluded),
         **{f"rabbitry_{role}": True for role in roles},
@@ -66,9 +74,9 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
         "rabbitry_python": has_servers and "celery_app" in roles and not has_packages and not has_uv,
         "rabbitry_departing": is_stale and host["departed"],
         "rabbitry_revoking": is_stale and host["revokes"],
-        "rabbitry_declaring": is_stale and plan["broker"]["is_managed"] and "workers" in groups,
-        "rabbitry_commands": is_stale and any(app["release_commands"] for app in plan["apps"]),
-        "rabbitry_watching": is_stale and (watch or plan["monitoring"]["enabled"]),
+        "rabbitry_declaring": is_stale and is_managing,
+        "rabbitry_commands": is_starting and any(app["release_commands"] for app in plan["apps"]),
+        "rabbitry_watching": is_starting and (watch or plan["monitoring"]["enabled"]),
         "rabbitry_backup": plan["backup"]["enabled"],
         # One of several Redis, which will be upgraded.
         "redis_moving": len(plan["redis"]["nodes"]) > 1

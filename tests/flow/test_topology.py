@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from typing import Any
 
@@ -122,10 +123,32 @@ def test_the_users_can_log_in_and_their_passwords_are_found(stack: Stack) -> Non
 
 
 def test_up_finds_nothing_to_change_after_it(stack: Stack) -> None:
-    stack.checkout.inv("up", seconds=300)
+    assert "RabbitMQ" not in stack.checkout.inv("up", seconds=300).out.partition("Test tasks")[0]
     stack.checkout.inv("up", "--full", seconds=300)
     assert stack.checkout.changed() == 0
     assert stack.running() == stack.pids
+
+
+def test_up_gives_a_further_user_and_takes_it_back_without_other_work(stack: Stack) -> None:
+    def up() -> list[str]:
+        steps = stack.checkout.inv("up", seconds=300).out.partition("\n\n")[0]
+        return re.findall(r"^[=+] (\w+)", steps, re.M)
+
+    stack.declare(stack_users=[*DECLARED["stack_users"], {"name": "late", "password": "in time"}])
+    assert up() == ["Preflight", "RabbitMQ", "Test"]
+    stack.host.run(["rabbitmqctl", "authenticate_user", "late"], stdin="in time\n")
+    stack.declare()
+    assert up() == ["Preflight", "RabbitMQ", "Test"]
+    assert "late" not in stack.api("GET", "/api/users")
+
+
+def test_describe_starts_ansible_only_if_its_result_may_differ(stack: Stack) -> None:
+    path = f"{CLONE}/.state/local/stack.json"
+    written = stack.host.read(path)
+    assert "Inspect" not in stack.checkout.inv("describe").text
+    stack.host.write(path, written.replace('"env": "local"', '"env": "edited"'))
+    assert "Inspect" in stack.checkout.inv("describe").text
+    assert stack.host.read(path) == written
 
 
 def test_a_shovel_brings_its_plugin_without_a_restart(stack: Stack) -> None:

@@ -96,6 +96,12 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "rabbitry/stack/variable_files.py": ("rabbitry", *PURE, "yaml"),
     # It asks the schema for the variable that its hint names.
     "rabbitry/call/ending.py": ("rabbitry", *SHARED, f"{COLLECTION}.plugins.plugin_utils.schema.app_keys"),
+    # It explains a refusal by the rule that the playbook has followed.
+    "rabbitry/commands/servers/topology.py": (
+        "rabbitry",
+        f"{COLLECTION}.plugins.plugin_utils.topology",
+        *SHARED,
+    ),
     "rabbitry/doctor/pins.py": ("rabbitry", *PURE),
     # It decodes a user's file as `up` decodes those of a project.
     "rabbitry/stack/user_files.py": ("rabbitry", *PURE),

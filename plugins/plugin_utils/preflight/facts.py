@@ -46,6 +46,8 @@ class Work(TypedDict):
     digest: str
     drifting: list[str]
     roles: list[str]
+    only_objects: bool
+    """Whether nothing but the objects that are declared in RabbitMQ has changed."""
     departed: list[str]
     left_alone: list[str]
     undeclared: list[str]

@@ -225,9 +225,10 @@ class ProbedHost:
         checksums = [source.checksums for source in self.sources.values()]
         digest = fingerprint.compose(
             {
-                "variables": questions.deciding_variables(self.stack),
                 **roles.digest_inputs(
-                    [*map(questions.deciding_variables, self.role_variables)], self.role_options
+                    questions.deciding_variables(self.stack),
+                    [*map(questions.deciding_variables, self.role_variables)],
+                    self.role_options,
                 ),
                 "code": [checksum(part) for part in CODE],
                 **deploy.digest_inputs(self.apps, checksums, self.role_variables),
@@ -255,7 +256,9 @@ class ProbedHost:
         reasons = reasons or [f"`{owner}` is no longer declared" for owner in leaving]
         reasons += [f"{package['pin']} will be installed" for package in upgrades]
         unused = unused_roles(target)
-        with_work = self._roles_with_work(digest, every=full or bool(upgrades)) if reasons else set()
+        before = "" if full or upgrades or facts["run"] or not facts["seal"] else facts["seal"]["digest"]
+        with_work = self._roles_with_work(before, digest) if reasons else set()
+        has_only_objects = fingerprint.changed_parts(before, digest) == {roles.OBJECTS}
         in_turn = self._takes_turns(with_work)
         off = roles.switched_off(self.apps, facts["ours"])
         here = [
@@ -270,6 +273,7 @@ class ProbedHost:
             "digest": digest,
             "drifting": sorted({str(entry["owner"]) for entry in facts["drift"]}),
             "roles": [] if self.engine else here,
+            "only_objects": has_only_objects and not (facts["drift"] or departed or self.engine),
             "departed": departed,
             "left_alone": self._left_alone,
             "undeclared": facts["undeclared"],
@@ -287,11 +291,9 @@ class ProbedHost:
         running, hosts = self.facts["running"], self.target.groups.get("workers", [])
         return no_longer_declared.in_turn(running, hosts) or roles.restarts_workers(with_work, running)
 
-    def _roles_with_work(self, digest: str, *, every: bool) -> set[str]:
-        facts = self.facts
-        before = "" if every or facts["run"] or not facts["seal"] else facts["seal"]["digest"]
+    def _roles_with_work(self, before: str, digest: str) -> set[str]:
         drifting = [str(entry["owner"]) for entry in self._drift]
-        prunes = ["rabbitmq"] if self.stack["stack_prune"] and facts["undeclared"] else []
+        prunes = ["rabbitmq"] if self.stack["stack_prune"] and self.facts["undeclared"] else []
         return roles.with_work(before, digest, [*drifting, *prunes])
 
     @cached_property

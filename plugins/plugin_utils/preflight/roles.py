@@ -14,22 +14,38 @@ ALWAYS = {"backup", "watch", "monitoring"}
 DECISIONS = "variables"
 # {a role whose service can be switched off: the key of an application that does so}.
 OPTIONAL = {"celery_beat": "beat", "flower": "flower"}
+# The part of a digest with the variables that only become objects in RabbitMQ; the other parts lack them.
+OBJECTS = f"{DECISIONS}:rabbitmq:objects"
+KINDS = ("vhosts", "users", "exchanges", "bindings", "policies", "operator_policies", "parameters")
+OF_OBJECTS = {
+    *(f"rabbitmq_{kind}" for kind in (*KINDS, "queues", "client_bindings")),
+    *(f"stack_{kind}" for kind in (*KINDS, "extra_queues")),
+}
 WORKER, WORKERS = "celery_worker", "celery_worker_workers"
 
 
 def digest_inputs(
-    by_application: Sequence[Mapping[str, Any]], options: Mapping[str, Collection[str]]
+    stack: Mapping[str, object],
+    by_application: Sequence[Mapping[str, Any]],
+    options: Mapping[str, Collection[str]],
 ) -> dict[str, Any]:
     """Return each role's variables under the name `variables:ROLE`, for a host's digest, so that a later run
     can tell which roles have changed.
 
-    `by_application` are the values of all roles' variables, `options` the names of each role's.
+    `stack` has the `stack_*` variables, `by_application` the values of all roles' variables, and `options`
+    the names of each role's.
     """
+
+    def chosen(names: Iterable[str], sources: Sequence[Mapping[str, object]]) -> list[dict[str, object]]:
+        return [{name: variables[name] for name in names if name in variables} for variables in sources]
+
     found: dict[str, object] = {
-        f"{DECISIONS}:{role}": [
-            {name: variables[name] for name in names if name in variables} for variables in by_application
-        ]
-        for role, names in options.items()
+        DECISIONS: chosen(stack.keys() - OF_OBJECTS, [stack]),
+        OBJECTS: chosen(OF_OBJECTS, [stack, *by_application]),
+        **{
+            f"{DECISIONS}:{role}": chosen({*names} - OF_OBJECTS, by_application)
+            for role, names in options.items()
+        },
     }
     # The role celery_app checks that the application's tasks go to queues that a worker consumes.
     workers = [variables.get(WORKERS) or () for variables in by_application]

@@ -11,10 +11,12 @@ from itertools import groupby
 from operator import attrgetter
 from typing import Any
 
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.topology import CHANGES, disturbance
+
 from rabbitry import report
 from rabbitry.ansible import playbooks
 from rabbitry.connections import connect
-from rabbitry.errors import Fault, StackError
+from rabbitry.errors import Fault, NoStack, StackError
 from rabbitry.hosts import unchanged
 from rabbitry.report import Progress
 from rabbitry.servers import broker_effect, reach
@@ -34,7 +36,11 @@ WORDS = {
 }
 # Lines that are printed for each action; the others are counted.
 MOST_LINES = 20
-CHANGES = ("add", "change", "renew", "remove")
+NEEDS_UP = {
+    "password": "the password of {what} on {host} changes, and its services need the new one",
+    "remove": "the stack's services still need the {what} on {host}",
+    "renew": "{what} on {host} is declared anew, and its workers must be restarted",
+}
 
 
 @dataclass(frozen=True)
@@ -97,14 +103,21 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     --plan, -p: only show how the broker differs from the inventory
     --json, -j: print the differences as JSON
     """
-    if environment.stack.exists():
-        stack = Stack.load(environment.stack)
+    stack = Stack.load(environment.stack) if environment.stack.exists() else None
+    if stack:
         abilities.require(environment, "objects", stack)
         connect.leave_out_unreachable(
             environment, stack, () if plan else [broker.amqp.on for broker in stack.brokers]
         )
+    in_use, began = _in_use(stack) if stack else {}, time.time()
     with report.progress() as progress:
-        plans = plan_changes(environment, progress, is_dry=plan)
+        if stack and _is_unchanged(environment, stack, progress):
+            plans = [Plan(stack.hosts[0].name, True, ())]
+        else:
+            playbook = "topology" if stack and not plan else "topology_plan"
+            extra = {"rabbitry_in_use": in_use}
+            run = playbooks.run(playbook, environment, check=plan, extra=extra, listen=progress.hear)
+            plans = [read(host, run.answers[host]) for host in sorted(run.answers)]
     if as_json:
         documents = [
             {"host": one.host, "answers": one.answers, "plan": [vars(entry) for entry in one.entries]}
@@ -118,21 +131,17 @@ def topology(environment: Environment, *, plan: bool = False, as_json: bool = Fa
     if refused or (plan and has_work):
         return int(refused)
     if has_work:
-        _refuse(environment, plans)
-        _apply(environment)
+        _refuse(plans, in_use)
+        if not stack:
+            raise NoStack(f"there is no stack `{environment.name}` yet", "./inv up")
+        environment.mark_described()
+    if has_work or (not plan and all(one.is_recorded for one in plans)):
+        unchanged.remember(environment, began, unchanged.BROKER)
     faults = _effects(environment)
     if faults and not plan:
         raise StackError.of(faults)
     report.warnings(faults)
     return 0
-
-
-def _apply(environment: Environment) -> None:
-    began = time.time()
-    with report.progress() as progress:
-        playbooks.run("topology", environment, listen=progress.hear)
-    environment.mark_described()
-    unchanged.remember(environment, began, unchanged.BROKER)
 
 
 def _effects(environment: Environment) -> list[Fault]:
@@ -146,19 +155,9 @@ def _effects(environment: Environment) -> list[Fault]:
         return broker_effect.faults(there.stack, secrets.read(environment), there.addresses)
 
 
-def plan_changes(environment: Environment, progress: Progress, *, is_dry: bool = False) -> list[Plan]:
-    """Compare every broker with the inventory by the playbook `topology_plan`, which changes no host."""
-    stack = Stack.load(environment.stack) if environment.stack.exists() else None
-    broker = unchanged.BROKER
+def _is_unchanged(environment: Environment, stack: Stack, progress: Progress) -> bool:
     # No host has a record of a managed broker.
-    if stack and BROKER not in stack.managed and unchanged.is_unchanged(environment, progress, broker):
-        return [Plan(stack.hosts[0].name, True, ())]
-    began = time.time()
-    answers = playbooks.run("topology_plan", environment, check=is_dry, listen=progress.hear).answers
-    plans = [read(host, answers[host]) for host in sorted(answers)]
-    if not is_dry and all(plan.is_recorded for plan in plans):
-        unchanged.remember(environment, began, unchanged.BROKER)
-    return plans
+    return BROKER not in stack.managed and unchanged.is_unchanged(environment, progress, unchanged.BROKER)
 
 
 def read(host: str, data: Mapping[str, Any]) -> Plan:
@@ -198,45 +197,28 @@ def summary(plan: Plan) -> str:
     return words
 
 
-def _refuse(environment: Environment, plans: Sequence[Plan]) -> None:
+def _in_use(stack: Stack) -> dict[str, list[str]]:
+    """The objects that the stack's services use, by the kind of change (a key of NEEDS_UP) that they would
+    notice.
+    """
+    accounts = (*stack.accounts.values(), *(app.account for app in stack.apps))
+    users = [f"user `{account.username}`" for account in accounts]
+    rights = [f"permissions of user `{app.account.username}` on vhost `{app.vhost}`" for app in stack.apps]
+    queues = ((queue, app.vhost) for app in stack.apps for worker in app.workers for queue in worker.queues)
+    consumed = [f"queue `{queue}` on vhost `{vhost}`" for queue, vhost in queues]
+    return {"password": users, "remove": users + rights, "renew": consumed}
+
+
+def _refuse(plans: Sequence[Plan], in_use: Mapping[str, Sequence[str]]) -> None:
     """Raise StackError if the plans have changes that only `up` can make; the error lists them all."""
-    up = "./inv up"
-    faults = [Fault(f"no broker answers on {plan.host}", up) for plan in plans if not plan.answers]
-    if not faults:
-        stack = Stack.load(environment.stack)
-        accounts = (*stack.accounts.values(), *(app.account for app in stack.apps))
-        ours = {f"user `{account.username}`" for account in accounts}
-        faults = [
-            Fault(
-                f"the password of {entry.what} on {plan.host} changes, and its services need the new one", up
-            )
-            for plan in plans
-            for entry in plan.work
-            if entry.what in ours and entry.before and "password" in entry.before
-        ]
-        needed = ours | {
-            f"permissions of user `{app.account.username}` on vhost `{app.vhost}`" for app in stack.apps
-        }
-        faults += [
-            Fault(f"the stack's services still need the {entry.what} on {plan.host}", up)
-            for plan in plans
-            for entry in plan.work
-            if entry.action == "remove" and entry.what in needed
-        ]
-        consumed = {
-            f"queue `{queue}` on vhost `{app.vhost}`"
-            for app in stack.apps
-            for worker in app.workers
-            for queue in worker.queues
-        }
-        faults += [
-            Fault(f"{entry.what} on {plan.host} is declared anew, and its workers must be restarted", up)
-            for plan in plans
-            for entry in plan.work
-            if entry.action == "renew" and entry.what in consumed
-        ]
-    if faults:
-        raise StackError.of(faults)
+    messages = [f"no broker answers on {plan.host}" for plan in plans if not plan.answers] or [
+        NEEDS_UP[kind].format(what=entry.what, host=plan.host)
+        for plan in plans
+        for entry in plan.entries
+        if (kind := disturbance({"action": entry.action, "what": entry.what, "before": entry.before}, in_use))
+    ]
+    if messages:
+        raise StackError.of(Fault(message, "./inv up") for message in messages)
 
 
 def _text(value: Any) -> str:

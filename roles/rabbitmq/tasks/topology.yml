@@ -5,6 +5,8 @@
 
 - name: Write the definitions file
   ansible.builtin.import_tasks: definitions_file.yml
+  # A container has it from `contained`.
+  when: ansible_facts.os_family != 'Container'
 
 - name: Declare accounts and queues
   ansible.builtin.import_tasks: declare_objects.yml

@@ -74,7 +74,7 @@ def test_skip_tags_leaves_what_has_no_tag() -> None:
 def test_no_play_of_another_part_has_the_host(selected: str, groups: str) -> None:
     work = run(selected, digest("code"), departed=["flower-old", "watch"])[0]
     found = work_groups(HOST | work, PLAN | BUSY, GROUPS, watch=True)
-    assert set(found) == {f"rabbitry_{name}" for name in ("stale", "narrowed", *groups.split())}
+    assert set(found) == {f"rabbitry_{name}" for name in f"stale starting managing narrowed {groups}".split()}
 
 
 def test_a_part_removes_its_undeclared_services() -> None:

@@ -21,9 +21,25 @@ OPTIONS = {name.rpartition("_")[0]: [name] for name in VALUES}
 PROGRAMS = {"celery_app", "celery_worker", "celery_beat", "flower"}
 
 
-def digest(values=None, **parts):
-    others = {"variables": 1, "code": 1, "system": 1, "inventory": 1, "application:app": 1}
-    return fingerprint.compose(others | roles.digest_inputs([VALUES | (values or {})], OPTIONS) | parts)
+def digest(values=None, stack=None, **parts):
+    others = {"code": 1, "system": 1, "inventory": 1, "application:app": 1}
+    options = OPTIONS | {"rabbitmq": ["rabbitmq_port", "rabbitmq_users", "rabbitmq_plugins"]}
+    variables = roles.digest_inputs(stack or {}, [VALUES | (values or {})], options)
+    return fingerprint.compose(others | variables | parts)
+
+
+@pytest.mark.parametrize(
+    ("values", "stack", "is_only"),
+    [
+        ({"rabbitmq_users": [{"name": "a"}]}, {"stack_users": [{"name": "a"}]}, True),
+        ({"rabbitmq_users": [{"name": "a"}]}, {"stack_alerts": {"ignore": ["a"]}}, False),
+        ({"rabbitmq_plugins": ["rabbitmq_shovel"]}, {"stack_parameters": [{"name": "a"}]}, False),
+    ],
+)
+def test_the_objects_of_rabbitmq_are_a_part_of_their_own(values, stack, is_only):
+    now = digest(values, stack)
+    assert (fingerprint.changed_parts(digest(), now) == {roles.OBJECTS}) == is_only
+    assert roles.with_work(digest(), now, []) == {"rabbitmq"}
 
 
 @pytest.mark.parametrize(
@@ -101,7 +117,9 @@ MAILS = {"name": "mails", "queues": ["mails"]}
 def test_the_workers_of_one_host_take_turns_whenever_one_may_restart(changed, in_turn):
     options = OPTIONS | {"celery_worker": ["celery_worker_workers", "celery_worker_longest_task"]}
     two = VALUES | {"celery_worker_workers": [WORKER, MAILS], "celery_worker_app": "shop"}
-    before, now = (fingerprint.compose(roles.digest_inputs([one], options)) for one in (two, two | changed))
+    before, now = (
+        fingerprint.compose(roles.digest_inputs({}, [one], options)) for one in (two, two | changed)
+    )
 
     work = roles.with_work(before, now, [])
     assert roles.restarts_workers(work, ["celery_worker-shop"]) == in_turn

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.topology import topology_applies
 
 from rabbitry.ansible.playbooks import Run
 from rabbitry.commands.servers import topology
@@ -43,8 +44,10 @@ class Site:
         plain = [{"message": "", "hint": "", **one} for one in entries]
         self.answer = {"answers": answers, "plan": plain, "recorded": True, "undeclared": []}
 
-    def run(self, playbook: str, environment: Environment, **_: Any) -> Run:
+    def run(self, playbook: str, environment: Environment, extra: dict[str, Any], **_: Any) -> Run:
         self.ran.append(playbook)
+        if playbook == "topology" and topology_applies([self.answer], extra["rabbitry_in_use"]):
+            self.ran.append("applied")
         return Run(playbook, 1.0, (), Path("log"), answers={"web1": self.answer})
 
 
@@ -59,7 +62,7 @@ def test_only_what_differs_is_done_and_shown(
 ) -> None:
     site = Site(environment, ADD, CHANGE, LEAVE)
     assert run(monkeypatch, site) == 0
-    assert site.ran == ["topology_plan", "topology"]
+    assert site.ran == ["topology", "applied"]
     assert capsys.readouterr().out.splitlines() == [
         "web1: 1 to add, 1 to change, 1 undeclared and left alone",
         "  + queue `q` on vhost `app`: durable true",
@@ -88,7 +91,7 @@ def test_a_plan_and_a_broker_that_has_everything_change_nothing(
     capsys.readouterr()
     site = Site(environment, LEAVE)
     assert run(monkeypatch, site) == 0
-    assert site.ran == ["topology_plan"]
+    assert site.ran == ["topology"]
     said = capsys.readouterr().out.splitlines()
     assert said[0] == "web1: the broker holds what is declared; 1 undeclared and left alone"
 
@@ -99,7 +102,7 @@ def test_what_cannot_change_ends_it_before_anything_is_done(
 ) -> None:
     site = Site(environment, REFUSE, ADD)
     assert run(monkeypatch, site, plan=plan) == 1
-    assert site.ran == ["topology_plan"]
+    assert site.ran == ["topology_plan" if plan else "topology"]
     assert capsys.readouterr().out.splitlines() == [
         "web1: 1 to add, 1 that the broker cannot change",
         "  x queue `x` on vhost `app` exists with `durable` `False`",
@@ -115,10 +118,10 @@ def test_a_password_that_services_use_is_left_to_up(
     site = Site(environment, ours)
     with pytest.raises(StackError, match="the password of user `app` on web1 changes") as caught:
         run(monkeypatch, site)
-    assert (caught.value.faults[0].hint, site.ran) == ("./inv up", ["topology_plan"])
+    assert (caught.value.faults[0].hint, site.ran) == ("./inv up", ["topology"])
     site = Site(environment, {**PASSWORD, "what": "user `shop`"})
     assert run(monkeypatch, site) == 0
-    assert site.ran == ["topology_plan", "topology"]
+    assert site.ran == ["topology", "applied"]
 
 
 @pytest.mark.parametrize("what", ["user `app`", "permissions of user `app` on vhost `app`"])
@@ -139,7 +142,7 @@ def test_a_queue_is_declared_anew_unless_workers_have_to_be_told(
     )
     site = Site(environment, free)
     assert run(monkeypatch, site) == 0
-    assert site.ran == ["topology_plan", "topology"]
+    assert site.ran == ["topology", "applied"]
     assert "web1: 1 to delete and declare anew" in capsys.readouterr().out
     site = Site(environment, free, taken)
     assert run(monkeypatch, site, plan=True) == 0
