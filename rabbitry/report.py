@@ -33,9 +33,8 @@ COLUMNS = 120
 # The keys of JSON documents whose values may have a command of ours; other values may be users' data.
 WITH_COMMANDS = ("hint", "command", "message")
 
-# What completes the commands in a text, and what takes a moving display off the screen.
+# What completes the commands in a text.
 _complete: Callable[[str], str] | None = None
-_displays: list[Callable[[], None]] = []
 # What is told a question when it is asked, and "" when it has its answer.
 question_listeners: list[Callable[[str], None]] = []
 
@@ -215,9 +214,7 @@ def ask_secret(question: str) -> str:
 
 @contextmanager
 def _asking(question: str) -> Iterator[None]:
-    """Stop the animation, which would overwrite a question, and tell the `question_listeners`."""
-    for stop in _displays:
-        stop()
+    """Tell the `question_listeners` of a question, and then that it has its answer."""
     for tell in question_listeners:
         tell(question)
     yield
@@ -364,9 +361,10 @@ def progress(verbose: bool = False) -> Iterator[Progress]:
         bar.update(running, description=escape(terminal_text.one_line(text)))
 
     shown = Progress(verbose, draw)
-    _displays.append(bar.stop)
+    # The animation would overwrite a question; the next event starts it again.
+    question_listeners.append(lambda _: bar.stop())
     try:
         yield shown
     finally:
         shown.end()
-        _displays.pop()()
+        question_listeners.pop()("")

@@ -17,18 +17,13 @@ WIDEST = 100
 LEFT_OUT = ("html_block", "image", "hr")
 
 
-def width() -> int:
-    """The columns of a page."""
-    return min(report.width(), WIDEST)
-
-
 def formatted(page: str, way_to: Callable[[str], str] = lambda address: address) -> str:
     """The page with wrapped paragraphs and aligned tables; blocks of code stay as they are.
 
     `way_to` turns a link's address into what is printed behind its words, which may be nothing.
     """
     tree = Node(MarkdownIt("commonmark").enable("table").parse(page))
-    return "\n".join(_Page(way_to).blocks(tree.children, width()))
+    return "\n".join(_Page(way_to).blocks(tree.children, min(report.width(), WIDEST)))
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.entry import
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
 from rabbitry import report, terminal_text
-from rabbitry.cli import help_text, page_text
+from rabbitry.cli import help_text
 from rabbitry.doctor import pages
 from rabbitry.installation import PRODUCT
 
@@ -25,11 +25,11 @@ FILLERS = re.compile(r"(?i)a|an|are|can|do|does|how|i|is|my|of|the|to|what|where
 WEIGHTS = {"": 1.8, "reference": 1.3}
 # SQLite reduces each word to its stem. `joined` has `maxmemory` for a name such as `redis_max_memory`.
 TABLE = (
-    "create virtual table sections using fts5(page unindexed, title, heading, body, joined, tokenize=porter)"
+    "CREATE VIRTUAL TABLE sections USING fts5(page UNINDEXED, title, heading, body, joined, tokenize=porter)"
 )
 # A word counts most in a heading, then in the page's title.
-QUERY = """select -bm25(sections, 0, 3, 6, 1, 1), page, title, heading, snippet(sections, 3, '', '', '…', 28)
-    from sections where sections match ?"""
+QUERY = """SELECT -bm25(sections, 0, 3, 6, 1, 1), page, title, heading, snippet(sections, 3, '', '', '…', 28)
+    FROM sections WHERE sections MATCH ?"""
 SECTION = re.compile(r"(?m)^(?=##+ )")
 MARKUP = re.compile(r"\]\([^)]*\)|\[(?=[^][]*\]\()|\*\*|<!--.*-->|^(?:#+|-|\|) | \|$|^```.*|^\| ---.*", re.M)
 
@@ -52,7 +52,7 @@ def find(query: str) -> list[Hit]:
         return []
     with closing(sqlite3.connect(":memory:")) as index:
         index.execute(TABLE)
-        index.executemany("insert into sections values (?, ?, ?, ?, ?)", _sections())
+        index.executemany("INSERT INTO sections VALUES (?, ?, ?, ?, ?)", _sections())
         hits = sorted((_hit(*row) for row in index.execute(QUERY, [terms])), key=lambda hit: hit.score)
     return sorted({hit.page: hit for hit in hits}.values(), key=lambda hit: -hit.score)
 
@@ -92,7 +92,7 @@ def command_for(page: str) -> str:
 
 def print_hits(hits: Sequence[Hit]) -> None:
     """Print the best pages, each with the line that was found and the command that shows it."""
-    width = page_text.width()
+    width = report.width()
     blocks = [
         [
             *(report.paint(line, "bold") for line in terminal_text.wrapped(hit.place, width, "")),

@@ -127,12 +127,10 @@ class Screen:
         for at, ((log, hint), messages) in enumerate(groups.items()):
             # The first finding stays whole. A cause is in the first line, and the facts are in the last ones.
             kept = log if len(log) <= most or not at else _ends(log, most)
-            *others, last = messages
-            blocks = [Fault(one, "") for one in others]
-            blocks.append(Fault(last, hint, tuple(map(terminal_text.one_line, kept))))
-            yield ""
-            for block in blocks:
-                yield from report.wrapped(report.block(block, gap="\n"), stream=sys.stderr).split("\n")
+            faults = [Fault(one, "") for one in messages[:-1]]
+            faults.append(Fault(messages[-1], hint, tuple(map(terminal_text.one_line, kept))))
+            text = "".join("\n" + report.block(fault, gap="\n") for fault in faults)
+            yield from report.wrapped(text, stream=sys.stderr).split("\n")
 
     @cached_property
     def _sections(self) -> list[tuple[str, list[tuple[Table, str]]]]:
