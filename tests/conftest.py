@@ -16,6 +16,7 @@ from collections.abc import Generator, Iterator
 from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -270,6 +271,7 @@ def _hosts_of(arguments: dict[str, Any]) -> list[Host]:
     values = [
         host
         for value in arguments.values()
+        if not isinstance(value, Mock)
         for host in getattr(value, "hosts", [getattr(value, "host", value)])
     ]
     return list(dict.fromkeys(value for value in values if isinstance(value, Host)))

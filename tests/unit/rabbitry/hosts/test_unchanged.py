@@ -98,6 +98,7 @@ def test_nothing_has_changed(environment: Environment) -> None:
         lambda team: (team / "looked-for.txt").touch(),
         lambda team: (team / "flag").touch(),
         lambda team: (team / ".state/local/token").touch(),
+        lambda team: (team / ".state/local/stack.json").write_text("{}"),
         lambda team: (team / ".gitignore").write_text("*.csv"),
         lambda team: os.environ.update(SHOP_VHOST="other"),
         lambda team: os.environ.update(ANSIBLE_TIMEOUT="7"),
@@ -172,10 +173,15 @@ def test_topology_may_rely_on_the_last_up_but_not_the_other_way_round(environmen
     assert not unchanged.are_inputs_unchanged(environment, HOST)
 
 
+def described(environment: Environment, data: object) -> None:
+    environment.stack.write_text(json.dumps(data))
+    unchanged.remember(environment, time.time() + SOON, HOST)
+
+
 @pytest.fixture
 def host(environment: Environment, monkeypatch: pytest.MonkeyPatch) -> Mock:
     """The functions that are called on the stack's host."""
-    environment.stack.write_text(json.dumps(document()))
+    described(environment, document())
     call = Mock(return_value={"time": 0})
     monkeypatch.setattr(Connection, "call", call)
     return call
@@ -188,7 +194,7 @@ def host(environment: Environment, monkeypatch: pytest.MonkeyPatch) -> Mock:
 def test_ansible_is_left_out_where_the_broker_has_not_changed(
     environment: Environment, host: Mock, runs_on: str, answer: bool, is_left_out: bool
 ) -> None:
-    environment.stack.write_text(json.dumps({**document(), "runs_on": runs_on}))
+    described(environment, {**document(), "runs_on": runs_on})
     host.return_value = answer
     assert unchanged.is_unchanged(environment, report.Progress(), BROKER) is is_left_out
     assert host.called is (runs_on == "hosts")
@@ -220,7 +226,7 @@ def test_a_slow_host_is_left_to_ansible_and_a_refusal_of_sudo_is_not(
 def test_a_host_without_a_record_is_left_to_ansible(environment: Environment, host: Mock) -> None:
     data = document()
     data["hosts"].append({**data["hosts"][0], "name": "left-out"})
-    environment.stack.write_text(json.dumps(data))
+    described(environment, data)
     assert not unchanged.is_unchanged(environment, report.Progress(), HOST) and not host.called
 
 
