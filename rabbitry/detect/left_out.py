@@ -38,12 +38,12 @@ OF_OUTPUT = re.compile(r"-[lnEf]|--(log\w+|hostname|pidfile|(task-)?events|detac
 REPLACED = re.compile(r"redis|valkey|rabbit|flower|postg|pgvector|mysql|maria")
 
 
-def rows(layout: Layout, taken: Taken, installed: Collection[str]) -> Iterator[str]:
-    """A sentence for each kind of thing that is left out. `installed` are the packages that a server gets."""
+def rows(layout: Layout, taken: Taken) -> Iterator[str]:
+    """A sentence for each kind of thing that is left out."""
     worker, image = layout.worker, image_of(layout)
     known = {(command.where, command.words) for command in taken}
     commands = [*(image.build if image else ()), *(worker.process.commands if worker else ())]
-    others = [title(one).text for one in commands if (one.where, one.words) not in known and _matters(one)]
+    others = [title(one).text for one in commands if (one.where, one.words) not in known and matters(one)]
     others += (
         filter(re.compile("newrelic|ddtrace|opentel|doppler").match, worker.command.wrappers)
         if worker
@@ -54,12 +54,8 @@ def rows(layout: Layout, taken: Taken, installed: Collection[str]) -> Iterator[s
     together = layout.deployments.together(worker.process) if worker else []
     for words, names in (
         ("not run", others),
-        (
-            "not installed",
-            [one for one in packages(image) if not OF_BUILD.fullmatch(one) and one not in installed],
-        ),
         ("the worker lacks", [name for name in lacking if not OF_OUTPUT.fullmatch(name)]),
-        ("no service for", [one.name.text for one in together if _is_unserved(one, taken)]),
+        ("no service for", [one.name.text for one in together if _is_unserved(one, known)]),
     ):
         yield from [f"{words}: {some_names(dict.fromkeys(names))}"] if names else []
     if worker and worker.process.volumes:
@@ -86,17 +82,18 @@ def title(command: Command) -> Stated:
     return command.stating(" ".join([command.program, *shown]))
 
 
-def _matters(command: Command) -> bool:
+def matters(command: Command) -> bool:
+    """Whether a task may notice that a command is not run."""
     text, line = title(command).text, " ".join([command.program, *command.words[1:], ""])
     return not HOUSEKEEPING.fullmatch(text) and bool(not GENERAL.fullmatch(text) or FETCHES.search(line))
 
 
-def _is_unserved(process: Process, taken: Taken) -> bool:
-    """Whether nothing on a server does the work of one of the project's processes."""
+def _is_unserved(process: Process, known: Collection[tuple[str, tuple[str, ...]]]) -> bool:
+    """Whether nothing on a server does the work of a process; `known` are the commands that run."""
     words = [
         process.name.text,
         process.image.text if process.image else "",
         *(one.program for one in process.commands),
     ]
-    is_celery = any(command.program == "celery" or command in taken for command in process.commands)
+    is_celery = any(one.program == "celery" or (one.where, one.words) in known for one in process.commands)
     return bool(process.name.text) and not is_celery and not REPLACED.search(" ".join(words))

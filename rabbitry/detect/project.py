@@ -103,6 +103,8 @@ class Project:
     unlisted: Sequence[Need] = ()
     """The packages that it uses, and that no release gets."""
     image: Process | None = None
+    omitted: Sequence[str] = ()
+    """The packages that its image installs by name, and that no server gets."""
     compiled: Sequence[str] = ()
     """The packages of a release that the working environment had to compile."""
 
@@ -144,9 +146,10 @@ def read_project(root: Path, named: str = "", seen: Observation | None = None) -
     installed.system |= dict.fromkeys(packages.system(required, project.compiled), str(listing))
     for step in (step for step in project.steps.build if "compilemessages" in step.words):
         installed.system["gettext"] = step.where
-    project.image = image
+    brought = {*required, *installed.system, *installed.groups, *installed.extras}
+    project.image, project.omitted = image, sorted({*left_out.packages(image)} - brought)
     project.differences += [
-        *left_out.rows(layout, taken, {*required, *installed.system, *installed.groups, *installed.extras}),
+        *left_out.rows(layout, taken),
         *differences.of_python(image, own_python, chosen, works),
         *differences.of_versions(files, listing, has_constraints=bool(installed.constraints)),
     ]
@@ -209,17 +212,19 @@ def _add_processes(project: Project, layout: Layout, module: Module, taken: Take
         module.file,
         *(name for name in beside if name.parent == module.file.parent and "celery" in name.name),
     ]
-    deployed = worker.command.environment if worker else {}
-    settings = project.django_settings = django.settings(
-        files, module.path, deployed.get(django.VARIABLE), own
-    )
+    deployed = worker.command.environment.get(django.VARIABLE) if worker else None
+    settings = django.settings(files, module.path, deployed, own)
+    if project.seen and not settings:
+        imported = Stated(project.seen.uses.django_settings, module.file)
+        settings = django.settings(files, module.path, imported, ())
+    project.django_settings = settings
     for start in deployments.starts(web.is_server):
         project.installation.add(files, layout.home, start.command.program.removesuffix("-serve"))
     required = project.installation.required_names(files, layout.home)
     site = Site(files, layout.source, layout.paths, required, bool(settings))
 
     first = next(deployments.starts(workers.hands_over_to_worker), None)
-    if first and not workers.is_worker(first.command):
+    if first and not workers.is_worker(first.command) and left_out.matters(first.command):
         project.own_command, taken[first.command] = first.command, ()
     server = project.web = web.find(site, deployments)
     project.web_command = next((start.command for start in deployments.starts(web.is_server)), None)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some, some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.packages.libraries import SYSTEM
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.open_variables import MOST
 
@@ -101,10 +101,12 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
     elif project.has_tables and not project.steps.release:
         yield "the command that makes the tables of a new database, in stack_app_release_commands"
     unknown = [name for name in project.compiled if name.removesuffix("-binary") not in SYSTEM]
-    omitted = {*left_out.packages(project.image)} - project.installation.system.keys()
-    if unknown and (headers := sorted({name for name in omitted if name.endswith("-dev")})):
+    if unknown and (headers := [name for name in project.omitted if name.endswith("-dev")]):
         what = f"a server compiles {some(unknown)}, as this machine did"
         yield f"{what}; add the headers for that to stack_app_packages. Your image has {', '.join(headers)}"
+    if used := [name for name in project.omitted if not left_out.OF_BUILD.fullmatch(name)]:
+        what = f"your image installs {some_names(used, MOST)}, and a server does not"
+        yield f"{what}; add what your code uses to stack_app_packages, or to its Python packages"
     yield from questions(project.environment)
     for variable, condition, commands in (
         ("stack_programs", "a service must run", project.steps.programs),

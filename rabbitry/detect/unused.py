@@ -17,6 +17,8 @@ PLATFORMS = re.compile(r"(fly|render|railway|heroku)\.\w+")
 WORKERS = re.compile(rb"""(CELERYD_\w+|ExecStart) *=|\[program:|celery["',\s-]+(A|app|worker|multi)\b""")
 # Endings of files that configure something, unlike code, prose, pages and data.
 CONFIGURING = re.compile(r"|\.(ya?ml|toml|ini|cfg|conf|env|sh|service|j2|tf|hcl|nomad|json|prod\w*|default)")
+# A README, and its copy in the description of a built package.
+PROSE = re.compile(r"readme|pkg-info", re.I)
 # {ending of a file for production: the variable that would name it}
 NAMED_BY = {".py": "stack_app_django_settings or stack_app_environment", ".txt": "stack_app_requirements"}
 # A folder with more such files than this is named as a whole.
@@ -30,7 +32,7 @@ def files(layout: Layout, used: Set[PurePosixPath]) -> Iterator[str]:
     read -= {start.command.file for start in starts if "multi" in start.command.words}
     found: dict[PurePosixPath, dict[str, str]] = {}
     for file in sorted(name for name in layout.files.names - read if stage_of(name) != Stage.DEVELOPMENT):
-        is_configuring = CONFIGURING.fullmatch(file.suffix) and not file.name.lower().startswith("readme")
+        is_configuring = CONFIGURING.fullmatch(file.suffix) and not PROSE.match(file.name)
         if is_configuring and WORKERS.search(layout.files.text(file)):
             what = "seems to describe services; write them into stack_programs or stack_workers"
         elif file in used:

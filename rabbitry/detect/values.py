@@ -29,7 +29,8 @@ from rabbitry.detect.environment import Variable
 from rabbitry.detect.yaml_text import Template
 
 DEBUG = re.compile(r"(\w+_)?DEBUG(_MODE)?")
-HOSTS = re.compile(r"(\w+_)?ALLOWED_HOSTS?")
+# With another prefix it may list the hosts that the application itself is allowed to reach.
+HOSTS = re.compile(r"(DJANGO_)?ALLOWED_HOSTS?")
 OPAQUE = re.compile(r"(UR[LI]|ID)S?$", re.I)
 # Variables that tell the code that it runs in a container.
 OF_CONTAINER = re.compile("DOCKER|CONTAINER")

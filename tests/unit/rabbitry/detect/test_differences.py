@@ -42,9 +42,6 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
         ({".python-version": "3.8.2"}, "Python 3.11, where .python-version has 3.8"),
         ({"requirements.txt": "celery==5.6.3\nsix>1"}, "versions that requirements.txt leaves open: six"),
         ({"Dockerfile": f"{IMAGE}RUN mkdir a && playwright install"}, "not run: `playwright install`"),
-        ({"Dockerfile": f"{IMAGE}RUN apt-get install gcc qpdf"}, "not installed: `qpdf`"),
-        ({"Dockerfile": f"{IMAGE}RUN pip install --retries 3 --timeout 1.5 3to2"}, "not installed: `3to2`"),
-        ({"Dockerfile": f"{IMAGE}RUN apt-get install -o Acquire::Retries=3 qpdf"}, "not installed: `qpdf`"),
         ({"Procfile": f"w: make data && {WORKER}"}, "not run: `make data`"),
         ({"Dockerfile": f"{IMAGE}RUN curl -sSLo model.bin https://example.org/m"}, "not run: `curl`"),
         ({"Dockerfile": f"{IMAGE}RUN python -c 'import nltk; nltk.download()'"}, "not run: `python`"),
@@ -57,6 +54,23 @@ def test_a_dotenv_that_the_code_loads_is_no_difference(tmp_path, loads):
 )
 def test_a_difference_has_its_row(tmp_path, given, text):
     assert said(tmp_path, PINNED | given, "differs")[:-1] == [text]
+
+
+@pytest.mark.parametrize(
+    ("step", "asked"),
+    [
+        ("apt-get install gcc curl binutils", "`binutils`"),
+        ("pip install --retries 3 --timeout 1.5 3to2", "`3to2`"),
+        ("apt-get install -o Acquire::Retries=3 qpdf", "`qpdf`"),
+        ("apt-get install gcc libpq-dev ffmpeg && pip install celery", ""),
+    ],
+)
+def test_a_package_that_only_the_image_has_is_asked_about(tmp_path, step, asked):
+    edits = said(tmp_path, PINNED | {"Dockerfile": f"{IMAGE}RUN {step}"}, "edit")
+    assert [edit.partition(", and")[0] for edit in edits] == (
+        [f"x.yml: your image installs {asked}"] if asked else []
+    )
+    assert all("stack_app_packages" in edit for edit in edits)
 
 
 def test_a_constraints_file_is_carried_over(tmp_path):

@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.in_application.observing.uses import Uses
 
 from rabbitry.detect import comparison
+from rabbitry.detect.observed import Observation
 from rabbitry.detect.project import read_project
+from rabbitry.detect.steps import MIGRATE
 from tests.unit.shared.projects.inventories import IMAGE, JOBS, SITE, said, text_of, written
 from tests.unit.shared.projects.layouts import laid
 
@@ -42,6 +45,18 @@ def test_a_worker_behind_a_command_of_the_project_is_asked_about(tmp_path, comma
     assert command.partition(" celery")[0] in edit and "(Procfile:1)" in edit
 
 
+@pytest.mark.parametrize("line", [f"set -- {WORKER}", "echo starting the celery worker"])
+def test_a_command_of_the_shell_is_not_taken_for_one_that_starts_the_worker(tmp_path, line):
+    assert said(tmp_path, {**JOBS, "Procfile": "worker: ./go.sh", "go.sh": line}, "edit") == []
+
+
+def test_a_service_whose_command_a_server_runs_is_not_said_to_be_missing(tmp_path):
+    services = {"web": "", "worker": ", command: celery -A mill worker", "css": ", command: tailwindcss"}
+    compose = "".join(f"  {name}: {{build: ., profiles: [a]{more}}}\n" for name, more in services.items())
+    given = {**SITE, "Dockerfile": f"{IMAGE}CMD gunicorn mill.wsgi\n", "compose.yml": f"services:\n{compose}"}
+    assert "no service for: `css`" in said(tmp_path, given, "differs")
+
+
 @pytest.mark.parametrize("command", ["python manage.py runserver", "daphne mill.asgi:application"])
 def test_a_web_server_in_whose_place_another_runs_is_named(tmp_path, command):
     notes = said(tmp_path, {**SITE, "Procfile": f"web: {command}"}, "note")
@@ -54,6 +69,14 @@ def test_a_front_end_that_no_release_builds_is_asked_for(tmp_path, step, is_aske
     laid(tmp_path, given)
     build = {"kind": "build", "name": "npm run build", "at": "Dockerfile:5", "optional": True}
     assert comparison.needs_of(read_project(tmp_path)) == ([build] if is_asked else [])
+
+
+@pytest.mark.parametrize("imported", ["jobs.options", ""])
+def test_django_that_only_the_import_shows_gets_its_migrations(tmp_path, imported):
+    laid(tmp_path, {**JOBS, "jobs/options.py": "DEBUG = False\n"})
+    project = read_project(tmp_path, seen=Observation(Uses(django_settings=imported), ".venv", {}))
+    assert (project.django_settings.text if project.django_settings else "") == imported
+    assert [step.words for step in project.steps.release] == ([MIGRATE] if imported else [])
 
 
 UNIT = f"[Service]\nExecStart=/v/bin/{WORKER} -Q mail"
@@ -72,6 +95,7 @@ UNIT = f"[Service]\nExecStart=/v/bin/{WORKER} -Q mail"
             {"jobs/settings_production.py": "", "requirements-prod.txt": ""},
             ["jobs/settings_production.py", "requirements-prod.txt"],
         ),
+        ({"jobs.egg-info/PKG-INFO": WORKER}, []),
         ({"fly.toml": "", ".env.production": ""}, [".env.production", "fly.toml"]),
         ({"Procfile": "w: sh prod.sh", "prod.sh": WORKER, "compose.yml": COMPOSE}, []),
         ({"README.md": WORKER, "dev/w.service": UNIT, "jobs/products.py": "", "webpack.prod.js": ""}, []),

@@ -33,6 +33,19 @@ def test_a_variable_of_the_stack_is_not_asked_for(tmp_path):
     assert said(tmp_path, given, "edit") == ["x.yml: values for TITLE"]
 
 
+@pytest.mark.parametrize(
+    ("setting", "name", "is_domain"),
+    [
+        ("ALLOWED_HOSTS", "MILL_ALLOWED_HOSTS", True),
+        ("NAMES", "DJANGO_ALLOWED_HOSTS", True),
+        ("WEBHOOK_ALLOWED_HOSTS", "WEBHOOK_ALLOWED_HOSTS", False),
+    ],
+)
+def test_only_the_names_of_the_site_get_localhost(tmp_path, setting, name, is_domain):
+    environment = written(tmp_path, with_settings(f'{setting} = os.getenv("{name}", "")'))
+    assert environment.get("stack_app_environment", {}).get(name) == ("localhost" if is_domain else None)
+
+
 def test_only_what_is_needed_is_asked_for(tmp_path):
     lines = (
         'A = os.environ["TITLE"], os.environ["API_TOKEN"], os.environ["OWNER"], os.getenv("SIZE", 1)\n'
