@@ -32,7 +32,11 @@ def test_each_difference_was_on_a_screen(host: Host, notes: list[str], name: str
     driver = [f"{OWN}/bin/python", f"{THERE}/driver.py", f"{THERE}/projects/{name}", RABBITRY, "report"]
     typed = json.loads(host.run(driver, env=VARIABLES, seconds=600).out)
 
-    host.write(SETTINGS, "stack_flower_enabled: false\nstack_beat_enabled: false\n")
+    # `up` refuses to drop such a file of the previous project's release unasked.
+    gone = [file for file in (".env", ".env.local") if not host.exists(f"/root/shop/{file}")]
+    host.write(
+        SETTINGS, f"stack_flower_enabled: false\nstack_beat_enabled: false\nstack_app_exclude: {gone}\n"
+    )
     init, up = rabbitry("init"), rabbitry("up", check=False)
     print(init.text, up.text)
     if up.rc:
