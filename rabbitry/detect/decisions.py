@@ -131,7 +131,7 @@ def _programs(project: Project) -> Iterator[str]:
         if settings := project.web_settings:
             variables = f"{{DJANGO_SETTINGS_MODULE: {scalar(settings.text)}}}"
             own.append(_line(f"  environment: {variables}", settings.where))
-        lines = [(True, line) for line in own]
+        lines = [(project.web.is_installed, line) for line in own]
     for program in project.steps.programs:
         text = f"- {{name: {scalar(program.name)}, command: {scalar(command_text(program.words))}}}"
         remark = "from" if program.is_taken else "if it never ends,"

@@ -59,7 +59,7 @@ def _found(project: Project) -> Iterator[str]:
         yield f"the Celery application `{project.modules[0].text}`"
     if len(project.workers) > 1:
         yield f"{len(project.workers)} workers"
-    if project.web:
+    if project.web and project.web.is_installed:
         yield "a web server"
     yield from (f"the program `{program.name}`" for program in project.steps.programs if program.is_taken)
     yield from dict.fromkeys(
@@ -78,7 +78,7 @@ def _notes(project: Project) -> Iterator[str]:
     web, own = project.web, project.web_command and left_out.title(project.web_command)
     if own and not web:
         yield f"the release cannot run `{own.text}` ({own.where}); name a web server in stack_programs"
-    elif web and own and not web.is_own and not web.is_for_development:
+    elif web and own and not web.is_own and web.is_installed:
         yield f"a server runs `{command_text(web.words)}` in place of `{own.text}` ({own.where})"
     if project.database and not any(database.ADDRESS in entry.value.text for entry in project.environment):
         yield f"no variable for the database was found; {project.database.file} may have a fixed address"
@@ -91,8 +91,9 @@ def _edits(project: Project, asks_database: bool) -> Iterator[str]:
         own = left_out.title(project.own_command)
         what = f"workers run `celery` itself, not `{own.text}` ({own.where})"
         yield f"{what}; name in stack_app_module a module that does the same start-up"
-    if project.web and project.web.is_for_development:
-        yield "gunicorn in stack_programs and in your packages; a server refuses the one for development"
+    if project.web and not project.web.is_installed:
+        what = f"to serve {project.web.application}, add {project.web.words[0]} to your packages"
+        yield f"{what}, and remove the `#` in stack_programs"
     if project.database and asks_database:
         yield "your database's address in stack_app_database_url (docs/database.md)"
     if project.evidence and not project.steps.release and (folder := project.evidence.migrations()):

@@ -42,14 +42,15 @@ NAMES = ("wsgi.py", "asgi.py", "main.py", "app.py", "run.py", "server.py", "mana
 class Web:
     """A web server's command, and the file of its application.
 
-    `start` is the project's own command for a server; with `is_own` the words are taken from it.
+    `start` is the project's own command for a server; with `is_own` the words are taken from it. Unless
+    the server `is_installed`, the command is only a proposal.
     """
 
     words: Sequence[str]
     application: PurePosixPath
     start: Start | None
     is_own: bool = False
-    is_for_development: bool = False
+    is_installed: bool = True
 
     @property
     def where(self) -> str:
@@ -104,19 +105,9 @@ def find(site: Site, deployments: Deployments) -> Web | None:
         for package, command in COMMANDS[protocol].items():
             if package in site.packages:
                 return Web([word.format(target) for word in command.split()], file, first)
-    for file, protocol, target in found:
-        has_manage = any(path / "manage.py" in site.files.names for path in (site.source, *site.paths))
-        is_entry = not site.django and file.name == "wsgi.py"
-        if not (first or has_manage or is_entry or b".run(" in site.files.text(file)):
-            continue
-        if site.django:
-            words = ["python", "-m", "django", "runserver", "$ADDRESS", "--noreload"]
-            words += ["--insecure"] if site.files.python(b"contrib.staticfiles") else []
-        elif protocol == "wsgi":
-            words = ["flask", "--app", target, "run", "--host", "$BIND", "--port", "$PORT"]
-        else:
-            continue
-        return Web(words, file, first, is_for_development=True)
+    for file, protocol, target in found[:1]:
+        command = next(iter(COMMANDS[protocol].values()))
+        return Web([word.format(target) for word in command.split()], file, first, is_installed=False)
     return None
 
 

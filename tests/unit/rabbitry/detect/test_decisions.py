@@ -164,7 +164,6 @@ def test_workers_and_web_server_keep_their_own_settings(tmp_path):
         ),
         ("gunicorn --preload mill.wsgi --chdir=/app", "gunicorn", "gunicorn --preload mill.wsgi"),
         ("python manage.py runserver", "gunicorn", "gunicorn mill.wsgi:application"),
-        ("python manage.py runserver", "", "python -m django runserver $ADDRESS --noreload"),
     ],
 )
 def test_the_web_server_listens_where_the_stack_says(tmp_path, line, packages, command):
@@ -207,11 +206,13 @@ def test_the_images_python_is_written_unless_the_project_asks_for_another(tmp_pa
     assert written(tmp_path, given).get("stack_app_python") == python
 
 
-def test_a_development_server_gets_the_application_that_its_command_names(tmp_path):
+def test_in_place_of_a_development_server_another_is_proposed_for_its_application(tmp_path):
     site = "from flask import Flask\napp = Flask(__name__)\n"
     given = {**JOBS, "requirements.txt": "celery\nflask\n", "app.py": site, "demo.py": site}
-    values = written(tmp_path, {**given, "Procfile": "web: FLASK_APP=demo.py venv/bin/flask run\n"})
-    assert values["stack_programs"][0]["command"] == "flask --app demo:app run --host $BIND --port $PORT"
+    given["Procfile"] = "web: FLASK_APP=demo.py venv/bin/flask run\n"
+    assert "stack_programs" not in written(tmp_path, given)
+    assert '#     command: "gunicorn demo:app"' in text_of(tmp_path, given)
+    assert "to serve demo.py, add gunicorn to your packages" in str(said(tmp_path, given, "edit"))
 
 
 def test_the_image_and_the_settings_for_production_count_beside_a_procfile(tmp_path):

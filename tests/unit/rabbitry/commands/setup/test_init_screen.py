@@ -52,7 +52,7 @@ def test_what_is_written_passes_the_checks_and_goes_into_git(here, name):
     assert "settings.yml" in in_git(folder)
     # Also with the `#` removed from each command and program that `init` asks about.
     text = (folder / SETTINGS).read_text()
-    for variant in (text, re.sub(r"(?m)^# (stack_\w+s:$|  - )|^(  )# (?=- )", r"\1\2", text)):
+    for variant in (text, re.sub(r"(?m)^# (stack_\w+s:$|  - |    \w)|^(  )# (?=- |  \w)", r"\1\2", text)):
         assert yaml.safe_load(variant).keys() >= yaml.safe_load(text).keys()
         (folder / SETTINGS).write_text(variant)
         loader = DataLoader()
