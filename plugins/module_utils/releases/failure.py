@@ -108,6 +108,11 @@ def diagnose(output: str, release: Path, environment_file: str = "") -> Failure:
     """Find the setting or command that corrects the error in a program's output, and what it lacks."""
     if missing := re.search(r"No module named '([\w.]+)'", output):
         return _missing_module(missing[1], output, release)
+    if package := re.search(r"No package metadata was found for ([\w.-]+)", output):
+        return Failure(
+            hint=f"if `{package[1]}` is the project itself, write `celery_app_install: wheel`, which needs a "
+            f"`[build-system]` in pyproject.toml; otherwise add it {TO_REQUIREMENTS}"
+        )
     if model := re.search(
         r"Model class ([\w.]+?)\.models\.[\w.]+ doesn't declare an explicit app_label", output
     ):

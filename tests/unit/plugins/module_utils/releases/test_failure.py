@@ -240,6 +240,11 @@ def test_a_package_that_the_settings_import_is_not_taken_for_them(tmp_path: Path
     assert hint.startswith("add `django-cors-headers`")
 
 
+def test_a_project_that_asks_for_its_own_version_is_told_to_be_installed(tmp_path: Path) -> None:
+    hint = run("from importlib.metadata import version\nversion('my-shop')", tmp_path).hint
+    assert hint.startswith("if `my-shop` is the project itself, write `celery_app_install: wheel`")
+
+
 def test_a_module_in_another_folder_of_the_project_is_found(tmp_path: Path) -> None:
     (tmp_path / "backend").mkdir()
     (tmp_path / "backend/billing.py").write_text("import billing\n")
