@@ -10,8 +10,7 @@ from pathlib import Path
 
 from ..host.files import is_shared, unshare
 from .manifest import mode_of
-from .shapes import Account
-from .side_by_side import NOTE
+from .shapes import NOTE, Account
 
 
 @contextmanager

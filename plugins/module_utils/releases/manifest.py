@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from ..host import files
 from ..messages.phrases import some
-from .side_by_side import NOTE
+from .shapes import NOTE
 
 NAME = "files.json"
 # An empty file beside it. Up to its time, only Rabbitry's own hard links have changed the files' ctime.

@@ -18,8 +18,8 @@ from ..records.ledger import Ledger
 from ..records.ledger_entry import TreeOptions
 from . import manifest, privacy, repair
 from .manifest import Item, Manifest
-from .shapes import Account
-from .side_by_side import NOTE, ORIGINS, REPAIR, VersionedDirectory
+from .shapes import NOTE, Account
+from .side_by_side import ORIGINS, REPAIR, VersionedDirectory
 
 CACHE = "__pycache__"
 # The folders in the home with uv and with downloaded Pythons, if Rabbitry has installed these.

@@ -12,7 +12,8 @@ from collections.abc import Sequence
 from pathlib import Path, PurePosixPath
 
 from ..host import files
-from .side_by_side import NOTE, VersionedDirectory
+from .shapes import NOTE
+from .side_by_side import VersionedDirectory
 
 WHOLE = "."
 # By name; Python modules with their bytecode.

@@ -7,6 +7,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, TypedDict
 
+from ..host import files
+
+NOTE = ".rabbitry.json"
+
 
 class Account(TypedDict, total=False):
     """The ids of the application's account, as Popen takes them; {} where this process is not root."""
@@ -64,9 +68,17 @@ class Note:
     folders: Sequence[str] = ()
     public: Sequence[str] = (".",)
     named_by_manifest: bool = False
+    domain: str = ""
+    import_seconds: float = 0
     # Of an environment.
     python: str = ""
     celery_set: str | None = None
+
+    @staticmethod
+    def of(directory: str | Path) -> Note | None:
+        """The note of a release or an environment; None when that is not complete."""
+        stored = files.json_or_empty(Path(directory, NOTE))
+        return Note(**{key: stored[key] for key in stored.keys() & vars(Note())}) if stored else None
 
 
 class ImageRecipe(TypedDict):

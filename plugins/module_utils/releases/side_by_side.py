@@ -7,14 +7,12 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any
 
 from ..host import files, trees
 from ..host.layout import HERE
 from ..records.ledger import Ledger
-from .shapes import Note
+from .shapes import NOTE, Note
 
-NOTE = ".rabbitry.json"
 # The folder in the home with what is needed to undo changes made by hand.
 REPAIR = "repair"
 # The folder in the home that says where each release came from.
@@ -42,24 +40,17 @@ class VersionedDirectory:
 
     def note(self, digest: str) -> Note | None:
         """The parsed `.rabbitry.json` of a release or an environment; None when it is not complete."""
-        stored = self._stored(digest)
-        return None if stored is None else Note(**{key: stored[key] for key in stored.keys() & vars(Note())})
+        return Note.of(self.path(digest))
 
     def facts(self, digest: str) -> Note:
         """The note, or one that knows nothing."""
         return self.note(digest) or Note()
 
-    def _stored(self, digest: str) -> dict[str, Any] | None:
-        with suppress(OSError, ValueError):
-            stored = json.loads((self.path(digest) / NOTE).read_bytes())
-            return stored if isinstance(stored, dict) else None
-        return None
-
     def complete(self, digest: str, /, **facts: object) -> None:
         """Flush a release or an environment, then mark it as complete by its note, with `facts` added."""
         if facts.keys() != {"used"}:
             files.flush_filesystems(self.path(digest), self.records(digest))
-        note = {**(self._stored(digest) or {}), **facts, "digest": digest}
+        note = {**files.json_or_empty(self.path(digest) / NOTE), **facts, "digest": digest}
         files.write(self.path(digest) / NOTE, (json.dumps(note) + "\n").encode())
 
     def discard(self, digest: str) -> None:

@@ -5,13 +5,13 @@ from __future__ import annotations
 import contextlib
 import html
 import http.client
-import json
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urljoin, urlsplit
 
+from ..releases.shapes import Note
 from .supervisord import UnixConnection
 
 SECONDS = 2
@@ -75,12 +75,9 @@ def domains(domain: str, working_dir: str) -> list[str]:
     if domain != OF_RELEASE:
         return [domain]
     release = Path(working_dir)
-    found = []
     # A release that a rollback returns to was imported with the variables of its time.
-    for note in (release / ".rabbitry.json", *release.parent.glob("releases/*/.rabbitry.json")):
-        with contextlib.suppress(OSError, ValueError, AttributeError):
-            found.append(str(json.loads(note.read_bytes()).get("domain") or ""))
-    return list(dict.fromkeys([*found, ""]))
+    notes = map(Note.of, (release, *release.parent.glob("releases/*")))
+    return list(dict.fromkeys([*(note.domain for note in notes if note), ""]))
 
 
 def ask(url: str, names: Sequence[str], seconds: float = SECONDS, *, with_html: bool = False) -> Answer:

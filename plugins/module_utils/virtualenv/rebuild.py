@@ -10,7 +10,8 @@ from ..records.ledger import Ledger
 from ..releases import manifest, repair
 from ..releases.error import DeploymentError
 from ..releases.manifest import Difference, Manifest
-from ..releases.side_by_side import NOTE, VersionedDirectory
+from ..releases.shapes import NOTE
+from ..releases.side_by_side import VersionedDirectory
 from . import build, contents, kept, pythons, uv
 from .build import Recipe
 

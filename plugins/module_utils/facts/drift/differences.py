@@ -9,7 +9,8 @@ from ...host import files, synchronous
 from ...records.ledger import Entry
 from ...records.ledger_entry import Missing
 from ...releases import manifest, repair
-from ...releases.side_by_side import NOTE, VersionedDirectory
+from ...releases.shapes import NOTE
+from ...releases.side_by_side import VersionedDirectory
 from ...services import lost_data
 from ...shell_path import managed_block
 from ..failure import comparison

@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases import arc
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import name_of, words_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import (
     environment_file,
     secrets_in,

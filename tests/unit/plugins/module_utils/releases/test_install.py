@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error impo
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import Imported
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import deadlines
 
 from tests.unit.shared.releases.install_home import Home, home

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import import_check
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 
 from tests.unit.shared.releases.build_host import HERE, Host, as_root, host
 

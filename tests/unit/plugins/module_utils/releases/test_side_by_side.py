@@ -51,7 +51,7 @@ def test_a_part_counts_once_its_note_is_there(shelf: VersionedDirectory) -> None
 
 def test_a_note_has_one_form_whichever_version_wrote_it(shelf: VersionedDirectory) -> None:
     shelf.path("old").mkdir()
-    (shelf.path("old") / ".rabbitry.json").write_text('{"ran": ["a"], "domain": "shop.example"}')
+    (shelf.path("old") / ".rabbitry.json").write_text('{"ran": ["a"], "later": "shop.example"}')
     note = shelf.note("old")
     assert note.used and [*note.public] == ["."] and not note.named_by_manifest and note.report is None
     shelf.complete("old", used=False)

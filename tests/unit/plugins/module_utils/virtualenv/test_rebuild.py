@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 from ansible_collections.rabbitry.stack.plugins.modules import venv
 
