@@ -51,7 +51,7 @@ class Standard:
         if least is None:
             least = most & (0o700 if directory else 0o600) if self.user else 0
         mode = (have & most) | least
-        if not directory and mode & 0o100:
+        if self.user and not directory and mode & 0o100:
             mode |= (mode & 0o044) >> 2 & most  # who may read a program may run it
         return mode
 

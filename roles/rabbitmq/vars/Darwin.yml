@@ -20,5 +20,5 @@ __rabbitmq_trees:
   - path: "{{ __rabbitmq_config_dir }}"
     user: "{{ __rabbitmq_user }}"
     directory_mode: "0755"
-    file_mode: "0644"
     guarded: false
+    depth: 0

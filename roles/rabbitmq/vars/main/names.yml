@@ -53,11 +53,11 @@ __rabbitmq_trees:
       - {name: rabbitmq-server*.log*, <<: &root {user: root, group: root, also: ["{{ __rabbitmq_user }}:{{ __rabbitmq_group }}"], file_mode: "0644"}}
       - {name: startup_*, <<: *root}
       - {name: shutdown_*, <<: *root}
-  # What else is in there is the user's, keys of certificates for example: only too much is taken away.
+  # The role's files in there have entries of their own, and all others are the administrator's.
   - path: "{{ __rabbitmq_config_dir }}"
     directory_mode: "0755"
-    file_mode: "0644"
     guarded: false
+    depth: 0
     rules:
       - {name: ., <<: *account, also: ["root:root", "root:{{ __rabbitmq_group }}"]}
   - path: "{{ __rabbitmq_home }}"

@@ -129,3 +129,8 @@ def test_what_is_stated_by_itself_is_left_alone() -> None:
         {"kind": "link", "name": "/l"},
     ]
     assert paths_with_own_entry(entries) == ({"/a"}, {"/t"})
+
+
+@pytest.mark.parametrize("mode", [0o744, 0o740, 0o755, 0o600])
+def test_a_script_of_others_gets_no_further_rights(mode: int) -> None:
+    assert Standard(file_mode=0o775).mode(mode, directory=False) == mode
