@@ -17,6 +17,7 @@ from ..module_utils.containers.engine import Engine
 from ..module_utils.facts.preflight.answer import HostFacts
 from ..module_utils.facts.preflight.request import ProbeRequest
 from ..module_utils.messages.hints import printed
+from ..module_utils.records.changes import coming_removal
 from ..plugin_utils import reads, tags
 from ..plugin_utils.collection import COLLECTION, resolve_inventory_path, role_options
 from ..plugin_utils.fault import Fault, refusal
@@ -131,7 +132,8 @@ class ActionModule(ModuleRunner):
             return {**result, **refusal(faults)}
         numbers.save(inventory.state, inventory.planned.numbered.records)
         work |= {"kept": releases.kept, "replaced": releases.replaced}
-        for line in releases.remarks:
+        remarks = [*releases.remarks, *coming_removal([] if deploys else work["departed"], target.host)]
+        for line in remarks:
             Display().display(f"{target.host}: {line}")
         if not engine and not self._task.check_mode and inventory.state.is_dir():
             certificates = host.certificates()
@@ -157,7 +159,7 @@ class ActionModule(ModuleRunner):
                 *standing,
                 *(warning.as_dict() for warning in releases.warnings),
             ],
-            "remarks": [*releases.remarks, *(text.partition("\n")[0] for text in host.without_copies())],
+            "remarks": [*remarks, *(text.partition("\n")[0] for text in host.without_copies())],
             "warnings": [*map(printed, warnings), *(warning.message for warning in releases.warnings)],
             "ansible_facts": host_facts(facts, work, engine),
         }

@@ -18,6 +18,15 @@ USERS_SERVICE = "stack-program"
 COMMAND = re.compile(r"^(ExecStart=|command ?= ?).*$|(<key>ProgramArguments</key>)(?s:.*?)</array>", re.M)
 # Characters of the longest text in a diff, about as many as Ansible's own modules show.
 LONGEST = 100_000
+# {role: what it has put on a host, where the role's name does not say that}
+PARTS = {
+    APPLICATION: "releases and configuration",
+    "celery_worker": "workers and programs",
+    "celery_beat": "beat",
+    "watch": "the watcher",
+    "backup": "the service for daily backups",
+    "monitoring": "Prometheus",
+}
 
 
 @dataclass(kw_only=True)
@@ -61,9 +70,22 @@ def _digest(command: re.Match[str]) -> str:
 
 def removal(owner: str, names: Sequence[str], check: bool = False) -> list[str]:
     """The line for the user that names what is removed of the ledger `owner`; [] without `names`."""
-    role, _, app = owner.partition("-")
-    whose = (
-        f"`{app}`" if app else "the stack's application" if role in (APPLICATION, *PROGRAMS) else "the stack"
-    )
     verb = "would remove" if check else "removed"
-    return [f"{whose} on {socket.gethostname()}: {verb} {', '.join(names)}"] if names else []
+    return [f"{_whose(owner)} on {socket.gethostname()}: {verb} {', '.join(names)}"] if names else []
+
+
+def coming_removal(owners: Sequence[str], host: str) -> list[str]:
+    """The sentences that announce the removal of the ledgers `owners`, one for each application."""
+    parts: dict[str, list[str]] = {}
+    for owner in owners:
+        parts.setdefault(_whose(owner), []).append(PARTS.get(role := owner.partition("-")[0], role))
+    return [
+        f"`up` removes what the inventory no longer has of {whose} on {host}: {', '.join(names)}"
+        for whose, names in parts.items()
+    ]
+
+
+def _whose(owner: str) -> str:
+    role, _, app = owner.partition("-")
+    unnamed = "the stack's application" if role in (APPLICATION, *PROGRAMS) else "the stack"
+    return f"`{app}`" if app else unnamed

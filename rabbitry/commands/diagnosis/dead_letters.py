@@ -272,8 +272,9 @@ def _send(environment: Environment, places: Places, chosen: Chosen, as_json: boo
 
 def _drop(places: Places, chosen: Chosen, choice: Choice, yes: bool, as_json: bool) -> int:
     whose = f" of {listed(dict.fromkeys(letter.app for letter in chosen))}" if len(places) > 1 else ""
-    question = f"Drop {len(chosen)} dead letters{whose}? Their tasks are lost."
-    if chosen and not yes and not report.confirm(question):
+    if chosen:
+        report.note(f"This drops {len(chosen)} dead letters{whose}; their tasks are lost.")
+    if chosen and not yes and not report.confirm("Drop them?"):
         raise StackError("nothing was dropped", f"{COMMAND} --drop {choice.words} --yes")
     dropped = 0
     try:

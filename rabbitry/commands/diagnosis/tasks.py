@@ -351,7 +351,9 @@ def empty_queue(environment: Environment, queue: str, *, app: str = "", yes: boo
                 else redis_queues.length(having[0], queue)
             )
             whose = f" of `{having[0].stack.app.name}`" if len(stack.apps) > 1 else ""
-            if count and not yes and not report.confirm(f"Delete {count} messages of queue {queue}{whose}?"):
+            if count:
+                report.note(f"This deletes {count} messages of queue {queue}{whose}.")
+            if count and not yes and not report.confirm("Delete them?"):
                 raise StackError(
                     f"nothing was deleted: {count} messages wait in queue {queue}",
                     f"{COMMAND} --empty {shlex.quote(queue)} --yes{f' --app {app}' if app else ''}",

@@ -68,10 +68,9 @@ def nodes(
     others = [broker for broker in stack.brokers if broker is not leaving and broker.node in running]
     refuse(leaving, others, running, queues, is_replaced=bool(replace))
     host = leaving.amqp.on
-    what = f"`{leaving.node}` on {host} leaves the cluster" + (
-        ", and the host is set up again from scratch" if replace else ""
-    )
-    if not yes and not report.confirm(f"{what}: go on?"):
+    anew = ", and the host is set up again from scratch" if replace else ""
+    report.line(f"`{leaving.node}` on {host} leaves the cluster{anew}.")
+    if not yes and not report.confirm("Go on?"):
         flag = "replace" if replace else "remove"
         raise StackError("nothing was changed", f"./inv nodes --{flag} {host} --yes")
     take_out(environment, leaving, others[0], is_running=leaving.node in running, is_replaced=bool(replace))

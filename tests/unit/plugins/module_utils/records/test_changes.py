@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.records.changes import Changes
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.changes import Changes, coming_removal
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import launchd, supervisord, systemd
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 
@@ -26,3 +26,12 @@ def test_the_command_of_a_users_program_is_not_printed_and_its_change_is_seen(su
     changes.make("/etc/units/stack-program-web", before, after, lambda: None)
     (diff,) = changes.diff
     assert "sesame" in before and "sesame" not in str(diff) and diff["before"] != diff["after"]
+
+
+def test_a_removal_is_announced_in_one_sentence_for_each_application() -> None:
+    assert coming_removal([], "web1") == []
+    assert coming_removal(["celery_app-shop", "celery_worker-shop", "watch"], "web1") == [
+        "`up` removes what the inventory no longer has of `shop` on web1: releases and configuration, "
+        "workers and programs",
+        "`up` removes what the inventory no longer has of the stack on web1: the watcher",
+    ]
