@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..explanation import differences
 from ..explanation.report import IN_THE_WAY, UP, Access, Facts, no_access
-from ..facts.failure.own_error import own_error, supervisors_reason
+from ..facts.failure.own_error import has_error, own_error, supervisors_reason
 from ..records.ledger_entry import Difference
 from ..stack.model import Stack
 from .evidence import Evidence
@@ -35,6 +35,9 @@ def facts_of(finding: Finding, services: Sequence[str], stack: Stack, evidence: 
     proven: Access = {**no_access(), "obstacles": [one for one in access["obstacles"] if one["command"]]}
     if finding.harmless:
         return Facts(host=finding.host, access=proven if finding.is_symptom else no_access())
+    if evidence.service(service).state == "starting" and not (evidence.crashes(service) or has_error(log)):
+        # Nothing shows that a file of others is the reason for a slow start.
+        access = {**access, "drop_ins": [{**one, "command": ""} for one in access["drop_ins"]]}
     if evidence.was_stopped(service) and not supervisors_reason(log):
         access, log = proven, ()
     elif not (evidence.fails(service) or finding.is_symptom):
@@ -73,7 +76,8 @@ def completed(finding: Finding, facts: Facts) -> Finding:
     found = replace(finding, evidence=(*facts.error, *is_new), facts=tuple(facts.lines(said)))
     command, why = facts.advice()
     has_fix = not finding.by_hand and (finding.command.startswith("./inv fix ") or finding.command == UP)
-    if not command or not (finding.is_symptom or has_fix):
+    # A restart undoes no difference, and removes no obstacle.
+    if not command or not (finding.is_symptom or has_fix or finding.command.startswith("./inv restart ")):
         return found
     # A known problem's reason stands, unless the trial has shown another.
     why = why if finding.is_symptom or why == IN_THE_WAY else finding.why

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ...facts.sections.host import FailedTool
+from ...facts.sections.host import NOT_FOUND, FailedTool
 from ...stack.model import Stack
 from ..evidence import Evidence
 from ..finding import Finding
@@ -17,7 +17,10 @@ def tool_fails(stack: Stack, evidence: Evidence) -> list[Finding]:
 
 def _finding(tool: FailedTool, host: str) -> Finding:
     wrong = f"`{tool.command}` fails"
-    if tool.expired:
+    if NOT_FOUND in tool.lines[0]:
+        wrong += ": sudo's PATH lacks the folder of the tool"
+        command = f"sudo /usr/sbin/visudo   # on {host}: add /usr/sbin to `secure_path`"
+    elif tool.expired:
         wrong += f": the account `{tool.expired}` has expired"
         command = f"sudo usermod --expiredate '' {tool.expired}   # on {host}"
     elif tool.path:

@@ -14,7 +14,8 @@ from .service import down, server_finding, service_of
 
 REDIS = "redis-server"
 # Redis' errors for a login or a command that it refuses.
-REFUSED = ("WRONGPASS", "NOAUTH", "NOPERM")
+NO_RIGHT = "NOPERM"
+REFUSED = ("WRONGPASS", "NOAUTH", NO_RIGHT)
 # Lines that end an attempt to start, successful or not.
 FATAL = re.compile(
     r"can't open config file|can't open the (?:RDB|append-only|append log) file .* for reading"
@@ -224,11 +225,12 @@ def auth(stack: Stack, evidence: Evidence) -> Finding | None:
     code, endpoint = evidence.redis.code or evidence.redis_details.code, stack.endpoints.redis
     if code not in REFUSED:
         return None
-    return Finding(
-        f"Redis at {endpoint.host}:{endpoint.port} refuses the stack's password ({code})",
-        (evidence.redis.fault or evidence.redis_details.fault,),
-        service=REDIS,
-    )
+    server = f"Redis at {endpoint.host}:{endpoint.port}"
+    said = (evidence.redis.fault or evidence.redis_details.fault,)
+    if code == NO_RIGHT:
+        wrong = f"{server} accepts the stack's password, but refuses one of its commands ({code})"
+        return Finding(wrong, said, service=REDIS, why="the stack's user lacks a right in Redis' ACL")
+    return Finding(f"{server} refuses the stack's password ({code})", said, service=REDIS)
 
 
 def password_missing(stack: Stack, evidence: Evidence) -> Finding | None:

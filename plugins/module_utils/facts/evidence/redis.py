@@ -63,7 +63,8 @@ def _quick_answer(question: Question) -> RedisAnswer:
             try:
                 return _figures(redis.info())
             except Refused as error:
-                if error.code not in ("NOPERM", "ERR"):
+                # The stack's own Redis has given it every right.
+                if error.code != "ERR" and (error.code != "NOPERM" or BACKEND not in question.stack.managed):
                     raise
                 return RedisAnswer(left_out=str(error))
     except Refused as error:

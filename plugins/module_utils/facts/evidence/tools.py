@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import re
+import shutil
 import subprocess
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 
 from ...host import files, programs
 from ...host.layout import HERE
 from ...rabbitmq import epmd
 from ...stack.model import BROKER
-from ..sections.host import FailedTool
+from ..sections.host import NOT_FOUND, FailedTool
 
 SECONDS = 15.0
 MOST_LINES = 4
@@ -34,8 +36,8 @@ def failing(services: Sequence[str], root: Path = Path("/")) -> list[FailedTool]
         folders = [Path(HERE.prefix, name) for name in ("sbin", "bin")] if HERE.prefix else []
         path = next((str(one / tool) for one in folders if (one / tool).exists()), programs.find(tool))
         # A missing program is damage to its package, and Valkey's has another name.
-        if path and (lines := _error_of([path, *words])):
-            switches = tool == "rabbitmqctl" and not HERE.prefix
+        switches = tool == "rabbitmqctl" and not HERE.prefix
+        if path and (lines := (_not_found_by_sudo(tool) if switches else []) or _error_of([path, *words])):
             found.append(
                 FailedTool(
                     service=service,
@@ -46,6 +48,15 @@ def failing(services: Sequence[str], root: Path = Path("/")) -> list[FailedTool]
                 )
             )
     return found
+
+
+def _not_found_by_sudo(tool: str) -> list[str]:
+    """The line that says so, if sudo's own PATH lacks the folder of a tool; else []."""
+    with suppress(OSError, subprocess.TimeoutExpired):
+        path = programs.run(["sudo", "-n", "/usr/bin/printenv", "PATH"], SECONDS).stdout.strip()
+        if path and not shutil.which(tool, path=path):
+            return [f"{NOT_FOUND} {path}"]
+    return []
 
 
 def _error_of(command: Sequence[str]) -> list[str]:

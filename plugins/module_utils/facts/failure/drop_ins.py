@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import subprocess
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from ...host import programs
+from ...host import files, programs
 from ...host.obstacles import Obstacle
 from ...records.ledger import Entry
 from .own_error import SERVES
@@ -20,6 +21,7 @@ UNIT_FOLDERS = tuple(
 # {service: what it also reads by itself in the folder of its configuration}
 ALSO_READ = {"rabbitmq-server": ("conf.d/*.conf", "advanced.config")}
 SECONDS = 3
+INHERITED = re.compile(r"(?m)^ *DefaultEnvironment.*?\b(PYTHONHOME|PYTHONPATH|LD_PRELOAD|LD_LIBRARY_PATH)=")
 
 
 def unit_files(
@@ -70,16 +72,28 @@ def obstacles(
         for path in sorted(folder.glob(one))
         if str(path) not in own
     ]
-    for path in (*unit_files(service, entries), *settings):
+    name = service["name"]
+    added = [(path, changes_unit(path, name), turning_off(path)) for path in unit_files(service, entries)]
+    added += [(path, changes_unit(path, name), _moving(path)) for path in settings]
+    for path, message, command in (*added, *(inherited() if is_in_journal else ())):
         changed = path.lstat().st_ctime
         is_harmless = was_ready > changed or 0 < since < changed
         is_harmless = is_harmless or (is_in_journal and _has_served(unit_of(service), changed))
         yield {
-            "message": changes_unit(path, service["name"]),
-            "command": "" if is_harmless else _moving(path) if path in settings else turning_off(path),
+            "message": message,
+            "command": "" if is_harmless else command,
             "remark": "or correct that file",
             "path": "",
         }
+
+
+def inherited(folder: Path = UNIT_FOLDERS[0].parent) -> Iterator[tuple[Path, str, str]]:
+    """(file, sentence, command) for each of systemd's settings that changes what all services load."""
+    for path in (folder / "system.conf", *sorted(folder.glob("system.conf.d/*.conf"))):
+        for name in INHERITED.findall(files.text_or_empty(path)):
+            edit = f"sudo sed -i.bak '/^ *DefaultEnvironment.*{name}=/s/^/#/' {shlex.quote(str(path))}"
+            sentence = f"`{path}` gives every service the variable `{name}`"
+            yield path, sentence, f"{edit} && sudo systemctl daemon-reexec"
 
 
 def _moving(path: Path) -> str:

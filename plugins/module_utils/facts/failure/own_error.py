@@ -128,7 +128,9 @@ def _error(own: Sequence[str]) -> list[str]:
     if fatal := [at for at, line in enumerate(own) if FATAL.search(line)]:
         # The fatal record may only sum up an error before it.
         before = [_record(own[: fatal[0]], at) for at in range(fatal[0]) if HIGH.search(own[at])][:1]
-        record = _record(own, fatal[0])
+        # RabbitMQ writes its record to two streams, and the second may cut the first off after one line.
+        records = [_record(own, at) for at in fatal[:2]]
+        record = records[-1] if records[0] == ["BOOT FAILED"] else records[0]
         return [*(line for one in before for line in one[:LAST]), *record][: MOST + OF_REASON]
     errors = [
         at

@@ -36,6 +36,10 @@ class CallersShell:
     """The PATH of a new shell, which was started as `shell`; None if new shells find the tool."""
 
 
+# In the line of a FailedTool, before the PATH of sudo.
+NOT_FOUND = "sudo looks for programs only in"
+
+
 @dataclass(frozen=True)
 class FailedTool:
     """A `command` with the tool of a `service` that has failed with these `lines`."""

@@ -1,16 +1,20 @@
 """Each finding about a failing service has the facts, and its hint follows from them."""
 
+import subprocess
+
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.checks import with_facts
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.finding import Finding
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import Judge
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.known import KNOWN
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import host
-from ansible_collections.rabbitry.stack.plugins.module_utils.explanation.report import no_access
+from ansible_collections.rabbitry.stack.plugins.module_utils.explanation.report import Facts, no_access
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence import failing
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.question import (
     DockerFacts,
     Question,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.facts.failure import drop_ins
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.findings import Alerts
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.full_check import findings_beyond_polls
 from ansible_collections.rabbitry.stack.plugins.module_utils.watch.message import message
@@ -141,3 +145,26 @@ def test_nothing_is_tried_for_healthy_services_and_a_container_says_what_was_not
     in_docker = Question(stack(), {}, "localhost", docker=DockerFacts())
     (finding,) = JUDGE.findings([evidence(services, access=failing.collect(in_docker, evidence(services)))])
     assert finding.facts == (f"not tried: {failing.IN_CONTAINER}",)
+
+
+@pytest.mark.parametrize(("drift", "hint"), [([], "./inv restart rabbitmq"), ([EDITED], "./inv up")])
+def test_a_restart_is_the_hint_only_where_no_difference_is_shown(drift, hint):
+    finding = Finding("a queue is down", command="./inv restart rabbitmq")
+    assert with_facts.completed(finding, Facts(host="a", differences=drift)).command == hint
+
+
+@pytest.mark.parametrize(("log", "is_blamed"), [(["it loads its data"], False), ([ERROR], True)])
+def test_a_file_of_others_is_not_blamed_for_a_start_that_is_only_slow(log, is_blamed):
+    access = {WORKER: no_access() | {"drop_ins": [DROP_IN]}}
+    (finding,) = JUDGE.findings([evidence({WORKER: state("starting")}, logs={WORKER: log}, access=access)])
+    assert f"differs: {DROP_IN['message']}" in finding.facts
+    assert finding.command.startswith("sudo mv") == is_blamed
+
+
+def test_a_variable_that_changes_what_all_services_load_is_named(tmp_path):
+    settings = tmp_path / "system.conf"
+    settings.write_text('#DefaultEnvironment=LD_PRELOAD=/a\nDefaultEnvironment=TZ=UTC "PYTHONHOME=/old"\n')
+    ((_, sentence, command),) = drop_ins.inherited(tmp_path)
+    assert "`PYTHONHOME`" in sentence
+    subprocess.run(["sh", "-c", command.removeprefix("sudo ").partition("&&")[0]], check=True)
+    assert [*drop_ins.inherited(tmp_path)] == []

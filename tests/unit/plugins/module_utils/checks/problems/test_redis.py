@@ -111,6 +111,7 @@ SIGN = "`/etc/redis/redis.conf` makes Redis write to `/etc/crontab` instead of `
         (host(master="db:6379"), "read_only_replica", "replica of db:6379"),
         (host(open=True), "password_missing", "without a password"),
         (host(fault="answers `WRONGPASS …`", code="WRONGPASS"), "auth", "127.0.0.1:6379"),
+        (host(fault="answers `NOPERM …`", code="NOPERM"), "auth", "accepts the stack's password"),
         (host(fault="answers `LOADING …`", code="LOADING"), "server_down", "LOADING"),
         (host(facts={"suspicions": [{"message": SIGN}]}), "compromised", "/etc/crontab"),
         (host(facts={"suspicions": [{"message": "`/root/.ssh/authorized_keys` is new"}]}), "", ""),

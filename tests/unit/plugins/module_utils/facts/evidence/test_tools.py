@@ -61,3 +61,11 @@ def test_the_hint_mends_a_path_without_the_systems_folders(found, tmp_path, line
     mended = (tmp_path / "etc/environment").read_text()
     assert "/opt/bin" in mended and mended.startswith("LANG=C\n")
     assert "/etc/environment" not in found("exit 127", environment=mended)[0].wrong
+
+
+@pytest.mark.parametrize("has_folder", [True, False])
+def test_the_tool_is_looked_for_where_sudo_looks(found, tmp_path, monkeypatch, has_folder):
+    (tmp_path / "sudo").write_text(f"#!/bin/sh\necho /nowhere:{tmp_path if has_folder else '/none'}\n")
+    (tmp_path / "sudo").chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    assert ["secure_path" in finding.command for finding in found("")] == [True] * (not has_folder)

@@ -114,3 +114,8 @@ def test_the_first_and_the_last_exception_of_a_chain_are_shown_in_about_eight_li
 def test_a_date_that_cannot_be_a_log_time_is_only_text(date):
     line = f"ValueError: {date} is not valid"
     assert own_error([STARTING, line, *FAILED]) == [line]
+
+
+def test_the_reason_of_a_failed_boot_is_found_between_the_lines_of_two_streams():
+    head, reason = "2027-01-08 18:15:54.581001+00:00 [error] <0.218.0>", "failed to open log file"
+    assert reason in own_error(["BOOT FAILED", f"{head} BOOT FAILED", f"{head} {reason}", "======", reason])
