@@ -20,7 +20,7 @@ description:
   - V(leaving) prepares this node for a restart. It waits until all quorum queues keep their majority without
     the node, then drains it, which moves its queue leaders and clients to other nodes. If the run ends before
     the restart, the host revives the node by itself.
-  - V(revived) puts this node back into service if it is drained.
+  - V(revived) puts this node back into service if it is drained, or its application is stopped.
   - V(joined) waits until all O(nodes) run, removes stopped nodes with a former name from the cluster, and
     adds missing members to quorum queues. It spreads the queues' leaders over the nodes when it has changed
     something, or with O(rebalance).
@@ -70,7 +70,7 @@ def change(broker: Broker, params: dict[str, Any]) -> list[str]:
         drained.revive_after_run(members.ctl)
         return members.drain(seconds)
     if params["state"] == "revived":
-        return drained.revive(members.ctl)
+        return drained.start_application(members.ctl) or drained.revive(members.ctl)
     if params["state"] == "stopped":
         members.stop_for_good(params["node"], seconds)
         return ["stopped"]

@@ -1,4 +1,4 @@
-"""Finds out whether this host's node is drained, and revives it.
+"""Finds out whether this host's node is drained, and puts it back into service.
 
 A drained node runs, but has closed its ports for clients and stopped its members of quorum queues.
 """
@@ -22,6 +22,8 @@ Ctl = Callable[..., str]
 CTL = f"{HERE.prefix or '/usr'}/sbin/rabbitmqctl"
 # Fedora's package lacks this tool, whose commands `rabbitmqctl` runs under its name.
 UPGRADE = "--script-name=rabbitmq-upgrade"
+# A node that has paused without a majority has this process, and starts again by itself.
+IS_STOPPED = "rabbit_boot_state:get() == stopped andalso whereis(rabbit_outside_app_process) == undefined."
 
 
 def is_drained(ctl: Ctl) -> bool:
@@ -41,6 +43,17 @@ def revive(ctl: Ctl) -> list[str]:
         return []
     ctl(UPGRADE, "revive")
     return ["revived"]
+
+
+def start_application(ctl: Ctl) -> list[str]:
+    """Start RabbitMQ in this host's node, if that runs without it, as after `rabbitmqctl stop_app`. Returns
+    ["started"] or []. If the start fails, the role goes on to repair the node's files.
+    """
+    with suppress(BrokerError, OSError):
+        if ctl("--quiet", "eval", IS_STOPPED).split()[-1:] == ["true"]:
+            ctl("--quiet", "start_app")
+            return ["started"]
+    return []
 
 
 def revive_after_run(ctl: Ctl) -> None:

@@ -285,3 +285,10 @@ def test_a_node_of_another_cluster_is_not_stopped() -> None:
     with pytest.raises(BrokerError, match="is in another cluster, with `rabbit@q3`"):
         ours.stop_for_good("rabbit@q1", 5)
     assert said == []
+
+
+@pytest.mark.parametrize(("answer", "done"), [("a warning\ntrue\n", ["started"]), ("false\n", [])])
+def test_only_a_stopped_application_is_started(answer, done) -> None:
+    said = []
+    assert drained.start_application(lambda *words: said.append(words[1]) or answer) == done
+    assert said == ["eval", *["start_app"] * len(done)]
