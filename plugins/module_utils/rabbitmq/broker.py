@@ -21,6 +21,8 @@ NODES = "/api/nodes?columns=name,running"
 CONNECTIONS = "/api/connections?disable_stats=true"
 # What a tool prints when its connection timed out although the node runs, and how often it is then started.
 BUSY, TOOL_ATTEMPTS = "up, 'rabbit' application running", 3
+# The stack's variables that are not called after the kind of their objects.
+VARIABLES = {"queues": "stack_extra_queues", "permissions": "stack_users", "topic_permissions": "stack_users"}
 
 Run = Callable[[list[str]], tuple[int, str, str]]
 
@@ -31,6 +33,12 @@ class BrokerError(HintedError):
 
 class LoginRefused(BrokerError):
     """The declared administrator cannot log in."""
+
+
+class Invalid(BrokerError):
+    """The broker has refused what a request contains, for the `reason`."""
+
+    reason = ""
 
 
 class Broker:
@@ -98,9 +106,13 @@ class Broker:
         parts = selection(declared, changes)
         # The broker checks a document against the present limits, so new limits are loaded first.
         limits = [parameter for parameter in parts.get("parameters", []) if parameter["component"] == LIMITS]
-        if limits:
-            self.load({"vhosts": parts.get("vhosts", []), "parameters": limits})
-        self.load(parts)
+        try:
+            if limits:
+                self.load({"vhosts": parts.get("vhosts", []), "parameters": limits})
+            self.load(parts)
+        except Invalid:
+            self._name_invalid(declared, changes)
+            raise
         for change in changes:
             name = quote(change.identity[0], safe="")
             if change.kind == "vhosts" and change.before and change.after:
@@ -115,6 +127,16 @@ class Broker:
                 for limit in change.before["limits"].keys() - change.after["limits"].keys():
                     self.delete(f"/api/user-limits/{name}/{limit}")
         self.disconnect(changes)
+
+    def _name_invalid(self, declared: Fields, changes: list[Change]) -> None:
+        """Import the objects one by one, and raise Invalid with the name of the first that is refused."""
+        for change in changes:
+            try:
+                self.load(selection(declared, [change]))
+            except Invalid as error:
+                variable = VARIABLES.get(change.kind, f"stack_{change.kind}")
+                message = f"RabbitMQ at {self.api.url} refuses the {change}: {error.reason}"
+                raise Invalid(message, f"correct its entry in `{variable}` in your group_vars") from error
 
     def disconnect(self, changes: Iterable[Change]) -> None:
         """Close the connections from which the ``changes``, which are made, have taken a right. RabbitMQ
@@ -226,7 +248,11 @@ class Broker:
         message = f"RabbitMQ at {self.api.url} refused a request of user `{self.username}`: {error}"
         is_about_rights = isinstance(error, ManagementError) and error.status in (401, 403)
         hint = f"{SUDO}rabbitmqctl list_users" if is_about_rights else f"{SUDO}rabbitmq-diagnostics log_tail"
-        return BrokerError(" ".join(message.split()), hint)
+        if not (isinstance(error, ManagementError) and error.status == 400):
+            return BrokerError(" ".join(message.split()), hint)
+        invalid = Invalid(" ".join(message.split()), hint)
+        invalid.reason = " ".join(error.reason.split())
+        return invalid
 
 
 def _takes_rights(change: Change) -> bool:

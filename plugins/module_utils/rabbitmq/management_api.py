@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import base64
+import html
 import http.client
 import json
+import re
 import ssl
 import time
 from typing import Any
@@ -133,4 +135,9 @@ def _decoded(text: str) -> Any:
 
 
 def _reason(answer: Any) -> str:
-    return str(answer.get("reason") or answer.get("error") or "") if isinstance(answer, dict) else str(answer)
+    """The broker's message as plain text, without its escapes for HTML and Erlang's `<<"text">>`."""
+    text = answer.get("reason") or answer.get("error") or "" if isinstance(answer, dict) else answer
+    text = html.unescape(str(text)).strip()
+    if whole_text := re.fullmatch(r'<<"(.*)">>', text, re.S):
+        text = whole_text[1].replace("\\n", " ").replace('\\"', '"')
+    return re.sub(r'<<(".*?")(?:/utf8)?>>', r"\1", text)

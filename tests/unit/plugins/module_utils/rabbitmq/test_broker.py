@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import html
 import ssl
 from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SUDO
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import definitions
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.broker import (
     Broker,
     BrokerError,
@@ -172,3 +174,15 @@ def test_a_node_that_is_down_or_stays_busy_is_an_error(failures: list[tuple[int,
     with pytest.raises(BrokerError, match="`rabbitmqctl status` exited with status 69"):
         with_tool_answers(answers).tool("rabbitmqctl", "status")
     assert len(answers) == 1
+
+
+def test_a_refused_object_is_named_with_the_brokers_reason_as_plain_text(api: Api) -> None:
+    reason = html.escape(r'<<"Validation failed\n\n<<\"5000\">> is not a valid maximum length\n">>')
+    refusal = (400, {"error": "bad_request", "reason": reason})
+    api.answers = [refusal, (204, None), refusal]
+    policy = {"vhost": "app", "pattern": "x", "definition": {"max-length": "5000"}}
+    declared = {"policies": [{**policy, "name": "good"}, {**policy, "name": "long"}]}
+    with pytest.raises(BrokerError) as caught:
+        broker(api.url).send(declared, definitions.compare(declared, {}))
+    assert "policy `long`" in caught.value.message and "`stack_policies`" in caught.value.hint
+    assert caught.value.message.endswith(': Validation failed "5000" is not a valid maximum length')
