@@ -86,12 +86,6 @@ options:
     suboptions:
       <<: *file
       content: {description: The text of the file., type: raw, required: true, no_log: true}
-  provisional:
-    description:
-      - The directory of an application. If its next build fails, M(rabbitry.stack.venv) or
-        M(rabbitry.stack.release) puts back what the first of O(secret_files) has replaced.
-    type: str
-    default: ""
   links:
     description: Symbolic links.
     type: list
@@ -184,13 +178,15 @@ hint:
   returned: failure
 """
 
+from functools import partial
+
 from ..module_utils.arguments.place import ARGUMENTS
 from ..module_utils.maintenance import new_account
 from ..module_utils.module import ansible_module
-from ..module_utils.placement import provisional
 from ..module_utils.placement.place import Placement
 from ..module_utils.records.ledger import Ledger
 from ..module_utils.releases.permissions import trees_of
+from ..module_utils.services import put_back, supervisor
 
 
 def main() -> None:
@@ -199,8 +195,7 @@ def main() -> None:
         ledger = Ledger(module.params["owner"])
         placement = Placement(ledger, module.check_mode, trees_of)
         changed = so_far["paths"] = placement.changes.names
-        if module.params["provisional"] and not module.check_mode:
-            provisional.remember(module.params["provisional"], module.params["secret_files"][0])
+        placement.before_change = partial(put_back.WayBack(supervisor.control()).save, ledger.owner)
         if not module.check_mode:
             new_account.stop_services(ledger, module.params["trees"] or ())
         try:

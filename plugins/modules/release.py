@@ -203,19 +203,17 @@ notes:
 
 from ..module_utils.arguments.release import ARGUMENTS
 from ..module_utils.module import ansible_module
-from ..module_utils.placement import provisional
 from ..module_utils.releases.installing.in_use import try_in_use
 from ..module_utils.releases.installing.install import converge
+from ..module_utils.services.put_back import around_build
 
 
 def main() -> None:
     with ansible_module(ARGUMENTS) as module:
         params, check = module.params, module.check_mode
-        with provisional.undone_by_failure(params["home"], params["owner"], check=check):
-            result = (try_in_use if params["kept"] else converge)(params, check)
-        if not (check or result.get("needed")):
-            provisional.forget(params["home"])
-        module.exit_json(**result)
+        # Once the servers are changed, only the new variables have their addresses.
+        with around_build(params["home"], params["owner"], applies=params["before_servers"] and not check):
+            module.exit_json(**(try_in_use if params["kept"] else converge)(params, check))
 
 
 if __name__ == "__main__":

@@ -85,6 +85,7 @@ from typing import Any
 from ..module_utils.arguments.seal import ARGUMENTS
 from ..module_utils.messages.errors import HintedError
 from ..module_utils.module import ansible_module
+from ..module_utils.placement.earlier import Earlier
 from ..module_utils.records import current_run, passwords, seal
 from ..module_utils.services import out_of_service
 
@@ -109,6 +110,8 @@ def record(params: dict[str, Any]) -> None:
     elif params["state"] == "free":
         current_run.leave(who)
     else:
+        for earlier in Earlier.all():
+            earlier.forget()
         seal.flush_host()
         seal.seal(params["env"], params["digest"])
         current_run.done(who)

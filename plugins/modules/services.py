@@ -71,8 +71,8 @@ options:
     type: bool
     default: true
   wait:
-    description: Whether to wait until the services are ready. It always waits for a working RabbitMQ or Redis
-      that it restarts, to put the earlier files back if that exits.
+    description: Whether to wait until the services are ready. It always waits for a RabbitMQ or Redis that it
+      restarts. If a service worked and fails with new files, it gets the earlier ones back.
     type: bool
     default: true
   programs:
@@ -151,6 +151,16 @@ options:
     description: Types that the services need where SELinux is enabled, as lists C(ports) of C({port, type})
       and C(directories) of C({path, type}). The module fails when a port has the type of another service.
     type: dict
+  trial:
+    description: How a running server tests new files before it is restarted. If it refuses them, the earlier
+      ones come back, and the module fails.
+    type: dict
+    suboptions:
+      service: {description: Name of the service., type: str, required: true}
+      command: {description: The test, run as the service., type: list, elements: str, required: true}
+      reads: {description: The files that the test covers., type: list, elements: path, required: true}
+      refusal: {description: Pattern of the first line of a refusal., type: str, required: true}
+      settings: {description: "The user's keys in these files, by variable.", type: dict, required: true}
   sandbox:
     description: Options of a packaged systemd unit that a container may be unable to provide. Those with
       which a transient unit does not start on this host are turned off.

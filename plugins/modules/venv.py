@@ -144,11 +144,11 @@ from typing import Any
 from ..module_utils.arguments.venv import ARGUMENTS
 from ..module_utils.module import ansible_module
 from ..module_utils.packages.libraries import hint_for
-from ..module_utils.placement.provisional import undone_by_failure
 from ..module_utils.records.ledger import Ledger
 from ..module_utils.releases import manifest, repair, side_by_side
 from ..module_utils.releases.error import DeploymentError
 from ..module_utils.releases.history import History
+from ..module_utils.services.put_back import around_build
 from ..module_utils.virtualenv import build, chosen_python, pythons, rebuild, uv
 from ..module_utils.virtualenv.build import Recipe, is_built
 
@@ -156,7 +156,7 @@ from ..module_utils.virtualenv.build import Recipe, is_built
 def main() -> None:
     with ansible_module(ARGUMENTS) as module:
         try:
-            with undone_by_failure(module.params["home"], module.params["owner"], check=module.check_mode):
+            with around_build(module.params["home"], module.params["owner"], applies=not module.check_mode):
                 module.exit_json(**converge(module.params, module.check_mode))
         except DeploymentError as error:
             # A hint to install a missing system library helps more than the one for a failed build.

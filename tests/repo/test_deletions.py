@@ -36,6 +36,7 @@ EXCEPTIONS = {
     """,
     "it goes by an entry of the ledger, or keeps there what it replaces": """
         host/files.py link write
+        placement/earlier.py restore
         placement/place.py absent
         rabbitmq/broker.py close_connection delete send
         rabbitmq/prune.py carry_out
@@ -73,7 +74,7 @@ EXCEPTIONS = {
         backup/archive.py staging_directory
         backup/service.py take_away
         releases/installing/release_files.py undo_changes
-        placement/provisional.py forget
+        placement/earlier.py forget
         releases/store.py prune read
         backup/writer.py write
         records/current_run.py _write

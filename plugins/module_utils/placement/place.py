@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import re
 import stat
+from collections.abc import Callable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -25,13 +26,15 @@ PYTHON_PROGRAM = re.compile(r"#!.*python")
 class Placement:
     """Creates and changes files and accounts; check=True only predicts. The caller saves the ledger.
 
-    In `changes` an account is `user NAME` or `group NAME`, and anything else a path.
+    In `changes` an account is `user NAME` or `group NAME`, and anything else a path. `before_change` is
+    called with each file that is about to be written or deleted.
     """
 
     def __init__(self, ledger: Ledger, check: bool = False, trees_of: TreesOf = as_given) -> None:
         self.ledger, self.trees_of = ledger, trees_of
         self.changes = Changes(check=check)
         self.notes: list[dict[str, str]] = []
+        self.before_change: Callable[[Path], None] = lambda _: None
 
     def all(self, arguments: Arguments) -> None:
         """Carry out all arguments of the module `place`. Raises Refused, AccountError, OSError.
@@ -171,6 +174,7 @@ class Placement:
         self.ledger.record("file", str(path), **(facts | {"created": status is None}))
 
     def _write(self, path: Path, content: bytes, mode: int, uid: int | None, gid: int | None) -> None:
+        self.before_change(path)
         self._make_parents(path.parent)
         files.write(path, content, mode, _existing(uid, path), _existing(gid, path))
 
@@ -211,6 +215,8 @@ class Placement:
                 facts = self._keep(path, files.read(path) or b"")
             elif stat.S_ISLNK(status.st_mode) and not (entry or facts or self.ledger.find("link", name)):
                 facts = {"original": str(path.readlink())}
+            if stat.S_ISREG(status.st_mode) and not self.changes.check:
+                self.before_change(path)
             directory = stat.S_ISDIR(status.st_mode)
             self.changes.make(
                 name, f"{files.type_in_words(status)}\n", "absent\n", path.rmdir if directory else path.unlink

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import socket
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -13,6 +13,7 @@ from ..records import seal
 from ..records.ledger import ROOT, Ledger, unseal
 from ..services import resting, supervisor
 from ..services.description import Service
+from ..services.put_back import WayBack
 from ..services.readiness import ServiceFault
 from . import history, manifest, permissions, restore
 from .error import DeploymentError
@@ -119,12 +120,36 @@ class Rollout:
         trial = self.trial if self.switched and before != pair and part != OTHERS else None
         failed = self._replace_on_trial(services, trial, before, pair) if trial else self._replace(services)
         if failed:
-            self._roll_back(pair, failed, sealed)
+            with self._earlier_files_after(failed, before, part):
+                self._roll_back(pair, failed, sealed)
         ledger = Ledger(self.owner, self.ledgers)
         self.removed = history.prune(self.home, self.keep, ledger)
         ledger.save()
         self._seal(sealed)
         return before != pair or bool(self.replaced)
+
+    @contextmanager
+    def _earlier_files_after(self, failed: Failed, before: Release, part: str) -> Iterator[None]:
+        """A block that rolls back. If that mends nothing, `up` returns to `before` and its settings."""
+
+        def restart(services: Sequence[Service]) -> bool:
+            if failed.mute:
+                self.rolling.end(failed.service)
+            if Release.linked(self.home) != before and before.is_there(self.home):
+                deployments = History(self.home)
+                deployments.fail(failed.reason or failed.fault.message)
+                self._switch_to(before, deployments)
+            return not self._replace([one for one in services if one in self.services(part)])
+
+        try:
+            yield
+        except DeploymentError as error:
+            if self.by != UP or isinstance(error, TakenBack):
+                raise
+            way_back = WayBack(self.rolling.supervisor, self.ledgers, self.rolling.records)
+            if (fault := way_back.after([failed.fault], restart)[0]) != failed.fault:
+                raise DeploymentError(fault.message, fault.hint, fault.log) from error
+            raise
 
     def _undo_changes(self, pair: Release) -> list[dict[str, str]]:
         """Undo edits by hand in the release of a rollback, whose files later ones share; returns notes."""

@@ -283,6 +283,7 @@ class Converge:
         """Stop the services and delete their files."""
         entries = [e for e in (self.ledger.find("service", name) for name in names) if e]
         if entries and not self.check:
+            self.files.before_change(Path(entries[0]["unit_path"][0]))
             supervisor.remove(entries[0], *entries[1:])
         for entry in entries:
             self.ledger.forget("service", entry["name"])

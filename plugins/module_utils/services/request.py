@@ -94,14 +94,16 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
         ]
     run = Converge(control, arguments["owner"], check)
     run.look_at_servers(arguments["data"])
-    earlier = put_back.Earlier(run)
     if arguments["data"] and arguments["state"] in ("started", "restarted"):
         _notice_loss(run, arguments["data"], services)
     if arguments["packages"]:
         run.install(arguments["packages"])
     if arguments["data"]:
         run.check_data(arguments["data"])
+    way_back = put_back.WayBack(control, run.ledger.root, run.records, arguments["trial"])
+    way_back.watch(run)
     run.place(arguments["place"], arguments["selinux"])
+    way_back.try_server(run)
     if arguments["data"]:
         power_cut.flush_each_write(run, arguments["data"])
     if arguments["packages"]:
@@ -110,11 +112,13 @@ def _apply_description(arguments: Mapping[str, Any], control: Control, check: bo
     if state in ("started", "restarted"):
         if not check:
             _refuse_unknown_accounts(services)
-        with earlier.back_after_failure(arguments["programs"], arguments["data"]):
+        with way_back.around_start([run]):
             with power_cut.mended(run, services, arguments["data"]):
                 run.start(services, arguments["programs"], state == "restarted", arguments["prune"])
             if not check:
-                run.wait([one for one in services if arguments["wait"] or earlier.was_interrupted(one.name)])
+                # Other services are about to use a server, so it must not stay down until a later step.
+                interrupted = run.servers.keys() & run.outcome.restarted
+                run.wait([one for one in services if arguments["wait"] or one.name in interrupted])
     elif state == "present":
         run.describe(services, arguments["programs"], arguments["prune"])
     elif state == "stopped":
@@ -170,18 +174,20 @@ def _change_recorded(arguments: Mapping[str, Any], control: Control, check: bool
         if service.name in wanted and (arguments["servers"] or not order.is_server(service))
     ]
     state = arguments["state"]
-    for name in names if state in ("started", "restarted") else reversed(names):
-        owner, service = recorded[name]
-        if state in ("started", "restarted"):
-            runs[owner].start([service], {}, state == "restarted", prune=False)
-        elif state == "stopped":
+    if state not in ("started", "restarted"):
+        for name in reversed(names):
+            owner, service = recorded[name]
+            if state == "absent":
+                runs[owner].remove([name])
+                continue
             runs[owner].stop([service])
             if arguments["reason"] and name in runs[owner].outcome.stopped:
                 runs[owner].outcome.reasons[name] = arguments["reason"]
-        else:
-            runs[owner].remove([name])
-    if state in ("started", "restarted") and arguments["wait"] and not check:
-        for owner, run in runs.items():
+        return list(runs.values())
+    with put_back.WayBack(control).around_start([*runs.values()]):
+        for owner, service in (recorded[name] for name in names):
+            runs[owner].start([service], {}, state == "restarted", prune=False)
+        for owner, run in runs.items() if arguments["wait"] and not check else ():
             run.wait([recorded[name][1] for name in names if recorded[name][0] == owner])
     return list(runs.values())
 

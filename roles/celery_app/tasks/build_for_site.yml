@@ -11,11 +11,6 @@
 
 - name: Create the account, the directories and the configuration
   ansible.builtin.import_tasks: files.yml
-  vars:
-    celery_app_files_arguments:
-      provisional: >-
-        {{ celery_app_build_for_site_arguments.before_servers
-          and (celery_app_build_for_site_arguments.reads_source or celery_app_build_for_site_arguments.keeps_release) }}
 
 - name: Fetch the source
   ansible.builtin.import_tasks: source.yml

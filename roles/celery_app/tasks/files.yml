@@ -1,5 +1,4 @@
 # All that a host gets for an application before its code. An entry without `when` is always there.
-#   provisional (optional): the former environment file comes back if the build fails.
 - name: Application has its account, directories and configuration
   vars:
     __celery_app_directories:
@@ -41,8 +40,6 @@
         mode: "0640"
         user: root
         group: "{{ celery_app_group }}"
-    # Once the servers are changed, only the new variables have their addresses.
-    provisional: "{{ celery_app_home if celery_app_files_arguments.provisional | default(false) else '' }}"
     trees:
       # Whoever ran a command by hand, the files are the application's; what else they are is its own business.
       - path: "{{ __celery_app_data_dir }}"

@@ -8,6 +8,7 @@ __redis_default_data_dir: "{{ __redis_layout.prefix }}/var/db/redis"
 # Homebrew's for all formulae: the directory is left as it is.
 __redis_config_dir: "{{ __redis_layout.prefix }}/etc"
 __redis_config_file: "{{ __redis_config_dir }}/redis.conf"
+__redis_server: "{{ __redis_layout.prefix }}/bin/redis-server"
 __redis_access_file: "{{ __redis_config_dir }}/redis-access.conf"
 # On macOS a new file has the group of its directory, below Homebrew's prefix `admin`: any group is right.
 __redis_trees:

@@ -13,5 +13,6 @@
     data: "{{ service_description.data | default({}) or omit }}"
     place: "{{ service_description.place | default({}) | rabbitry.stack.resolved or omit }}"
     selinux: "{{ service_description.selinux | default({}) | rabbitry.stack.resolved or omit }}"
+    trial: "{{ service_description.trial | default({}) or omit }}"
     sandbox: "{{ service_description.sandbox | default({}) or omit }}"
   register: __service_result

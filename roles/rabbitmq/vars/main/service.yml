@@ -181,6 +181,25 @@ __rabbitmq_service:
     username: "{{ '' if __rabbitmq_absent | default([]) else rabbitmq_admin_user }}"
     password: "{{ __rabbitmq_member_arguments.password }}"
 
+  # The running node reads the file as it would at its start. What it logs meanwhile is printed instead.
+  trial:
+    service: rabbitmq-server
+    command:
+      - "{{ __rabbitmq_ctl }}"
+      - eval
+      - >-
+        Output = group_leader(), group_leader(whereis(init), self()),
+        Keep = fun(#{meta := #{pid := Me}} = Event, Me) -> Me ! {logged, Event}, stop; (_, _) -> ignore end,
+        logger:add_primary_filter(rabbitry_trial, {Keep, self()}),
+        catch rabbit_prelaunch_conf:generate_config_from_cuttlefish_files(rabbit_prelaunch:get_context(), ["{{ __rabbitmq_config_file }}"], undefined),
+        logger:remove_primary_filter(rabbitry_trial),
+        {messages, Logged} = process_info(self(), messages),
+        Lines = [[logger_formatter:format(Event, #{template => [msg]}), 10] || {logged, #{level := error} = Event} <- Logged],
+        io:format(Output, "~ts", [Lines]).
+    reads: ["{{ __rabbitmq_config_file }}"]
+    refusal: You've tried to set|Error (?:preparing|parsing) configuration
+    settings: {rabbitmq_settings: "{{ rabbitmq_settings | list }}"}
+
   # The package's policy has labelled the usual ports and directories.
   selinux:
     when: "{{ ansible_facts.os_family == 'RedHat' }}"

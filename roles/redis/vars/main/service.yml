@@ -159,6 +159,15 @@ __redis_service:
     # Each command there ends with a line end. A base file is a snapshot, which may end in any byte.
     appended: ["{{ __redis_data_files.append_dir }}/{{ __redis_data_files.append_file }}.*.incr.aof"]
 
+  # Redis has no command that tests its files. Without an address it reads them, and exits before it opens any data.
+  trial:
+    service: redis-server
+    command: ["{{ __redis_server }}", "{{ __redis_config_file }}", --port, "0", --tls-port, "0", --unixsocket, "", --pidfile, "", --logfile, "",
+              --syslog-enabled, "no", --cluster-enabled, "no", --daemonize, "no", --supervised, "no"]
+    reads: ["{{ __redis_config_file }}", "{{ __redis_access_file }}"]
+    refusal: FATAL CONFIG FILE ERROR|Fatal error|Unresolved Configuration|Module Configuration detected|Module .* failed to load
+    settings: {redis_settings: "{{ redis_settings | list }}"}
+
   # What the package's unit asks for and a container may be unable to give. It is only known for Debian.
   sandbox:
     service: redis-server

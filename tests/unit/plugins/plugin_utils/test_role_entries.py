@@ -14,7 +14,7 @@ def test_an_entry_counts_unless_its_condition_is_false():
 
 
 def test_a_template_becomes_the_content_and_other_values_stay():
-    place = {"files": [{"path": "/a", "template": "a.j2"}], "absent": ["/b"], "provisional": "why"}
+    place = {"files": [{"path": "/a", "template": "a.j2"}], "absent": ["/b"], "remark": "why"}
     assert resolved(place, str.upper) == {**place, "files": [{"path": "/a", "content": "A.J2"}]}
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import time
 from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -19,7 +20,9 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_che
     Application,
     Lack,
 )
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.put_back import RUNS_AGAIN, WayBack
 
 from tests.unit.shared.hosts.fake_supervisor import FakeSupervisor
 from tests.unit.shared.releases.rollout_machine import SEAL, A, B, Machine
@@ -304,3 +307,24 @@ def test_deploy_gets_the_cause_alone_and_learns_if_nothing_works(
     machine.lacks = lambda service, release: Lack("is ill") if release in ill else None
     fault = switch_services._fault_of(refused(machine.rollout(), B), by)
     assert fault.message.startswith(begins) and fault.kind == kind
+
+
+@pytest.mark.parametrize(("pair", "imports"), [(A, True), (B, True), (B, False)])
+def test_up_returns_to_the_release_and_the_options_that_worked(machine, monkeypatch, pair, imports) -> None:
+    monkeypatch.setattr(Rollout, "_still_works", lambda *_: imports)
+    run = Converge(machine.hand, "celery_worker", False, machine.ledgers, machine.records)
+    WayBack(machine.hand, machine.ledgers, machine.records).watch(run)
+    one, two = run.recorded()
+    changed = [
+        replace(one, command=(*one.command, "--right")),
+        replace(two, command=(*two.command, "--wrong")),
+    ]
+    run.describe(changed, {}, prune=True)
+    unit = machine.folder / "units/two.unit"
+    machine.lacks = lambda name, _: (
+        Lack("is mute", mute=True) if name == "two" and "--wrong" in unit.read_text() else None
+    )
+    assert refused(machine.rollout(by="up"), pair).message.endswith(RUNS_AGAIN)
+    again = machine.rollout(by="up")
+    assert again.services("workers") == [one, two] and not again.predict(A, "workers")
+    assert not History(machine.home).refused
