@@ -133,8 +133,7 @@ class Converge:
         """Raise DataElsewhere if the service that `data` describes would start empty while its data is in
         another directory; otherwise record its data directories in the ledger.
         """
-        wanted = data_dir.Data.of(data, self.control.kind)
-        data_dir.check(Path(data["path"]), [*data_dir.recorded(self.ledger), Path(data["usual"])], wanted)
+        data_dir.check(data, [*data_dir.recorded(self.ledger), Path(data["usual"])], self.control.kind)
         data_dir.record(self.ledger, [Path(path) for path in data["brought"]])
         written = [pattern for pattern in data["content"] if pattern not in data["unused"]]
         lost_data.expect(self.ledger, data["service"], data["path"], written)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Sequence
-from dataclasses import dataclass
 from fnmatch import fnmatch
 from pathlib import Path
 from typing import TypedDict
@@ -63,61 +62,28 @@ def content(directory: Path, patterns: Sequence[str]) -> list[str]:
     ]
 
 
-@dataclass(frozen=True, kw_only=True)
-class Data:
-    """How to recognise a service's data.
-
-    `own` are patterns for the data that the service will open; `others` for data that it opens only with the
-    setting `keep` (`name: %s`). `files` names all that the service keeps in a directory that it may share
-    with another server. `stop` is the command that stops the service.
+def check(data: DataOptions, earlier: Sequence[Path], supervisor: str) -> None:
+    """Raise DataElsewhere when a service would start empty although it has `data` elsewhere: in one of the
+    `earlier` directories, or in its own under another name.
     """
-
-    service: str
-    own: Sequence[str]
-    files: Sequence[str] = ()
-    others: Sequence[str] = ()
-    keep: str = ""
-    stop: str = ""
-
-    @classmethod
-    def of(cls, options: DataOptions, supervisor: str) -> Data:
-        """What a module's `options` say of a service that runs under this kind of `supervisor`."""
-        return cls(
-            service=options["service"],
-            own=options["content"],
-            files=options["files"],
-            others=options["others"],
-            keep=options["keep"],
-            stop=STOP[supervisor].format(options["service"]),
-        )
-
-
-def check(path: Path, earlier: Sequence[Path], data: Data) -> None:
-    """Raise DataElsewhere when a service would start empty in the directory `path` although it has data
-    elsewhere, such as in an `earlier` directory. `data` says how to recognise its data.
-
-    It may lie in a directory of `earlier`, or in `path` itself under another name.
-    """
-    if content(path, data.own):
+    path, own, service = Path(data["path"]), data["content"], data["service"]
+    if content(path, own):
         return
     for directory in dict.fromkeys((path, *earlier)):
-        names = content(directory, [*data.own, *data.others])
+        names = content(directory, [*own, *data["others"]])
         if names and directory == path:
-            wanted = data.own[0].rstrip("/")
-            message = (
-                f"`{data.service}` would start without its data as `{wanted}`: `{path}` holds `{names[0]}`"
-            )
-            raise DataElsewhere(message, data.keep.replace("%s", names[0]))
+            wanted = own[0].rstrip("/")
+            message = f"`{service}` would start without its data as `{wanted}`: `{path}` holds `{names[0]}`"
+            raise DataElsewhere(message, data["keep"].replace("%s", names[0]))
         if names:
             old, new = shlex.quote(str(directory)), shlex.quote(str(path))
-            move = move_command(directory, data.files, f"{new}/") if data.files else f"mv {old}/* {new}/"
+            files, stop = data["files"], STOP[supervisor].format(service)
+            move = move_command(directory, files, f"{new}/") if files else f"mv {old}/* {new}/"
             message = (
-                f"`{data.service}` would start without its data in `{path}`: `{directory}` has its data "
+                f"`{service}` would start without its data in `{path}`: `{directory}` has its data "
                 f"(`{names[0]}`)"
             )
-            raise DataElsewhere(
-                message, f"{data.stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {shlex.quote(move)}"
-            )
+            raise DataElsewhere(message, f"{stop} && {SUDO}mkdir -p {new} && {SUDO}sh -c {shlex.quote(move)}")
 
 
 def recorded(ledger: Ledger) -> list[Path]:

@@ -28,7 +28,6 @@ from .description import Ready, Service
 from .environment_file import secrets_in
 from .site import SECONDS, UNIX
 from .supervisor import log_of
-from .supervisord import UnixConnection
 
 
 def has_check(ready: Ready) -> bool:
@@ -44,7 +43,7 @@ def why_not_ready(ready: Ready, working_dir: str = "/") -> str:
         return "" if Path(ready.file).exists() else f"`{ready.file}` is not there yet"
     if ready.tcp:
         return _tcp(ready.tcp)
-    if ready.http and ready.domain:
+    if ready.http and (ready.domain or ready.http.startswith(UNIX)):
         return _site(ready, working_dir)
     return _http(ready.http, ready.status) if ready.http else ""
 
@@ -99,23 +98,13 @@ def redirect_warning(service: Service) -> str:
     return ""
 
 
-def _status(url: str, opener: urllib.request.OpenerDirector) -> int:
-    """The HTTP status of a page; at a Unix socket that is `http://unix:/run/shop/socket:/page`."""
-    if not url.startswith(UNIX):
-        with opener.open(url, timeout=SECONDS) as answer:
-            return int(answer.status)
-    path, _, page = url.removeprefix(UNIX).partition(":")
-    with contextlib.closing(UnixConnection(path, SECONDS)) as connection:
-        connection.request("GET", page)
-        return connection.getresponse().status
-
-
 def _http(url: str, wanted: int) -> str:
     # Ignore http_proxy: the service is on this host or in the same network.
     make_context = tls.context if url.startswith("https:") else ssl.create_default_context
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), LazyHTTPSHandler(make_context))
     try:
-        status = _status(url, opener)
+        with opener.open(url, timeout=SECONDS) as answer:
+            status = answer.status
     except urllib.error.HTTPError as error:
         status = error.code
     except (OSError, http.client.HTTPException) as error:
