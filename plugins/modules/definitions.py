@@ -12,9 +12,10 @@ from ..module_utils.arguments.definitions import ARGUMENTS
 from ..module_utils.messages.errors import Fault
 from ..module_utils.messages.phrases import some
 from ..module_utils.module import ansible_module
+from ..module_utils.placement.earlier import Earlier
 from ..module_utils.rabbitmq import definitions, grants
 from ..module_utils.rabbitmq.argument_spec import with_definitions
-from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
+from ..module_utils.rabbitmq.broker import Broker, BrokerError, Invalid, LoginRefused
 from ..module_utils.rabbitmq.conversion import Conversion
 from ..module_utils.rabbitmq.definitions import surplus
 from ..module_utils.rabbitmq.objects import Fields, document
@@ -338,7 +339,15 @@ def notes(module: AnsibleModule, staying: list[str]) -> list[Fault]:
 
 def main() -> None:
     with ansible_module(with_definitions(ARGUMENTS)) as module:
-        result = run(module)
+        earlier = Earlier.load(module.params["owner"], Path(module.params["ledgers"]))
+        try:
+            result = run(module)
+        except Invalid:
+            # RabbitMQ would load the file at its next start, and exit.
+            earlier.restore(*earlier.saved.keys() & {module.params["document"]})
+            raise
+        if module.params["document"] in earlier.saved and not module.check_mode:
+            earlier.forget()
         for user in (name for name in result["undeclared"] if name.startswith("user ")):
             module.warn(f"the {user} is not in the inventory, but can log in to RabbitMQ; it was not deleted")
         # Rabbitry's commands print the notes, and plain Ansible the warnings.
