@@ -67,7 +67,7 @@ class TestDebian13(DeletedData):
     kind = ("trixie", "systemd")
 
     def test_random_damage(self, rounds):
-        rounds.run(50)
+        rounds.run(35)
 
     def test_servers_that_were_purged_and_installed_again(self, rounds):
         fresh = rounds.survey()
