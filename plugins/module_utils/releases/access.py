@@ -9,8 +9,9 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from ..host.files import is_shared, unshare
+from ..records.release_note import NOTE
 from .manifest import mode_of
-from .shapes import NOTE, Account
+from .shapes import Account
 
 
 @contextmanager

@@ -12,9 +12,9 @@ from urllib.parse import unquote, urlsplit
 from ..host import files
 from ..host.layout import HERE
 from ..network import tls
+from ..records.release_note import Note
 from ..redis.client import NotReady, Refused, Session
 from ..services.environment_file import variables_in
-from .shapes import Note
 from .side_by_side import VersionedDirectory, target
 
 # In the application's home: the module and the report of code that is no release, from the role celery_app.

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from ..host import files
 from ..messages.phrases import some
-from .shapes import NOTE
+from ..records.release_note import NOTE
 
 NAME = "files.json"
 # An empty file beside it. Up to its time, only Rabbitry's own hard links have changed the files' ctime.

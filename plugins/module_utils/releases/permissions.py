@@ -16,9 +16,10 @@ from ..placement.permission_rules import Owners, Standard, Tree
 from ..placement.permission_walk import Walk
 from ..records.ledger import Ledger
 from ..records.ledger_entry import TreeOptions
+from ..records.release_note import NOTE
 from . import manifest, privacy, repair
 from .manifest import Item, Manifest
-from .shapes import NOTE, Account
+from .shapes import Account
 from .side_by_side import ORIGINS, REPAIR, VersionedDirectory
 
 CACHE = "__pycache__"

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from pathlib import Path, PurePosixPath
 
 from ..host import files
-from .shapes import NOTE
+from ..records.release_note import NOTE
 from .side_by_side import VersionedDirectory
 
 WHOLE = "."

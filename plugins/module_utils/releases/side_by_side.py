@@ -11,7 +11,7 @@ from pathlib import Path
 from ..host import files, trees
 from ..host.layout import HERE
 from ..records.ledger import Ledger
-from .shapes import NOTE, Note
+from ..records.release_note import NOTE, Note
 
 # The folder in the home with what is needed to undo changes made by hand.
 REPAIR = "repair"

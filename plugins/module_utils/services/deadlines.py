@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from pathlib import Path
 
-from ..releases.shapes import Note
+from ..records.release_note import Note
 
 # A start may take this many times as long as the import did: the host may be busier, and more follows it.
 MARGIN = 3

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import urljoin, urlsplit
 
-from ..releases.shapes import Note
+from ..records.release_note import Note
 from .supervisord import UnixConnection
 
 SECONDS = 2

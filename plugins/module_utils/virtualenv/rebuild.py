@@ -7,10 +7,10 @@ from dataclasses import replace
 
 from ..host import files, trees
 from ..records.ledger import Ledger
+from ..records.release_note import NOTE
 from ..releases import manifest, repair
 from ..releases.error import DeploymentError
 from ..releases.manifest import Difference, Manifest
-from ..releases.shapes import NOTE
 from ..releases.side_by_side import VersionedDirectory
 from . import build, contents, kept, pythons, uv
 from .build import Recipe

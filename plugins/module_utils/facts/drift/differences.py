@@ -8,8 +8,8 @@ from pathlib import Path
 from ...host import files, synchronous
 from ...records.ledger import Entry
 from ...records.ledger_entry import Missing
+from ...records.release_note import NOTE
 from ...releases import manifest, repair
-from ...releases.shapes import NOTE
 from ...releases.side_by_side import VersionedDirectory
 from ...services import lost_data
 from ...shell_path import managed_block

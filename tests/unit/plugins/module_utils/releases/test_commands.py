@@ -11,11 +11,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.release_note import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.commands import name_of, words_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.environment_file import (
     environment_file,
     secrets_in,

@@ -11,6 +11,7 @@ from typing import Any
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.release_note import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, repair
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import (
     DeploymentError,
@@ -18,7 +19,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error impo
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import Imported
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.services import deadlines
 
 from tests.unit.shared.releases.install_home import Home, home

@@ -8,8 +8,8 @@ import subprocess
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.release_note import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import import_check
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 
 from tests.unit.shared.releases.build_host import HERE, Host, as_root, host
 

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.release_note import Note
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import Note
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.side_by_side import (
     VersionedDirectory,
     switch,

@@ -17,8 +17,8 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift import additions
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
+from ansible_collections.rabbitry.stack.plugins.module_utils.records.release_note import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases.shapes import NOTE
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 from ansible_collections.rabbitry.stack.plugins.modules import venv
 
