@@ -215,7 +215,9 @@ def test_a_paused_broker_tells_why_after_many_lines_and_after_hours(
 def test_the_tools_are_run_if_that_is_asked_for_and_they_are_on_path(
     question: Question, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, asked: bool, on_path: bool
 ) -> None:
-    failed = FailedTool(service="redis-server", command="redis-cli --version", lines=["no"])
+    failed = FailedTool(
+        service="redis-server", command="redis-cli --version", lines=["no"], expired="", path=""
+    )
     monkeypatch.setattr(collect.tools, "failing", lambda _: [failed])
     ledger = Ledger("shell_path" if on_path else "redis", tmp_path)
     ledger.record("file", "/etc/profile.d/rabbitry.sh")
