@@ -78,7 +78,7 @@ def test_the_project_runs_as_services(laptop: Laptop) -> None:
 
 
 def test_up_creates_the_vhost_and_its_user(laptop: Laptop) -> None:
-    laptop.host.run(f"cat >{VHOST.split()[1].replace('~', '/home/dev')}", user="dev", stdin=VHOST)
+    laptop.host.run(f"cat >>{VHOST.split()[1].replace('~', '/home/dev')}", user="dev", stdin=VHOST)
     _, password = map(laptop.type, commands(VHOST_UP))
     laptop.host.run("rabbitmqctl authenticate_user analyst", stdin=f"{password}\n")
     permissions = laptop.host.run("rabbitmqctl -s list_user_permissions analyst").out
@@ -101,7 +101,9 @@ def test_plain_ansible_finds_the_stack_unchanged(laptop: Laptop) -> None:
     process = f"systemctl show --value --property=MainPID {WORKER}"
     before = laptop.host.run(process).out
     _, whole, of_redis = map(laptop.type, commands(ANSIBLE))
-    assert "changed=0" in whole and "changed=0" in of_redis
+    # A first run by hand renews the host's record of its set-up.
+    assert re.findall(r"(?m)^TASK \[(.*)\].*\nchanged:", whole) == ["Record that the host is set up"]
+    assert "changed=1 " in whole and "changed=0 " in of_redis
     assert laptop.host.run(process).out == before
     assert "checks passed" in laptop.type("./inv smoke")
 
