@@ -239,6 +239,7 @@ def test_help_opens_an_installed_page(site: Path, tmp_path: Path) -> None:
 
 def test_help_searches_the_installed_pages(site: Path, tmp_path: Path) -> None:
     found = rabbitry("help", "concurrency", site=site, folder=tmp_path).stdout
+    found += rabbitry("help", "celery_worker", site=site, folder=tmp_path).stdout
     for page in ("application.md", "roles/celery_worker/README.md", "celery/mixed_settings"):
         assert f"  rabbitry help {page}\n" in found
 
