@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import shlex
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from pathlib import PurePath
 from typing import Any
 from urllib.parse import quote
@@ -23,6 +23,8 @@ CONNECTIONS = "/api/connections?disable_stats=true"
 BUSY, TOOL_ATTEMPTS = "up, 'rabbit' application running", 3
 # The stack's variables that are not called after the kind of their objects.
 VARIABLES = {"queues": "stack_extra_queues", "permissions": "stack_users", "topic_permissions": "stack_users"}
+# How many virtual hosts or queues one request makes. A busy broker needs up to a second for each.
+PORTION = 20
 
 Run = Callable[[list[str]], tuple[int, str, str]]
 
@@ -183,7 +185,8 @@ class Broker:
         """Import a part of a definitions document, which adds to what the broker has. Raises BrokerError."""
         if not parts:
             return
-        self._request("POST", "/api/definitions", parts)
+        for portion in _portions(parts):
+            self._request("POST", "/api/definitions", portion)
         queues, bindings = parts.get("queues") or [], parts.get("bindings") or []
         if (queues or bindings) and not all(node.get("running") for node in self.get(NODES)):
             # While a node is down, RabbitMQ 3.10 and 3.11 silently skip a document's queues and bindings.
@@ -253,6 +256,20 @@ class Broker:
         invalid = Invalid(" ".join(message.split()), hint)
         invalid.reason = " ".join(error.reason.split())
         return invalid
+
+
+def _portions(parts: Fields) -> Iterator[Fields]:
+    """Split a definitions document into requests that end before the time-out, in an order that works."""
+    rest = dict(parts)
+    vhosts, queues = (parts.get(kind, []) for kind in ("vhosts", "queues"))
+    if len(vhosts) > PORTION:
+        del rest["vhosts"]
+        yield from ({"vhosts": vhosts[at : at + PORTION]} for at in range(0, len(vhosts), PORTION))
+    if len(queues) > PORTION:
+        yield {kind: entries for kind, entries in rest.items() if kind not in ("queues", "bindings")}
+        yield from ({"queues": queues[at : at + PORTION]} for at in range(0, len(queues), PORTION))
+        rest = {"bindings": parts.get("bindings", [])}
+    yield rest
 
 
 def _takes_rights(change: Change) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import html
 import ssl
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import SUDO
@@ -186,3 +187,18 @@ def test_a_refused_object_is_named_with_the_brokers_reason_as_plain_text(api: Ap
         broker(api.url).send(declared, definitions.compare(declared, {}))
     assert "policy `long`" in caught.value.message and "`stack_policies`" in caught.value.hint
     assert caught.value.message.endswith(': Validation failed "5000" is not a valid maximum length')
+
+
+@pytest.mark.parametrize(
+    ("count", "requests"),
+    [
+        (20, [{"vhosts": 20, "users": 20, "queues": 20, "bindings": 20}]),
+        (21, [{"vhosts": 20}, {"vhosts": 1}, {"users": 21}, {"queues": 20}, {"queues": 1}, {"bindings": 21}]),
+    ],
+)
+def test_a_large_document_is_sent_in_portions_that_end_in_time(count: int, requests: list[dict]) -> None:
+    api = Mock(**{"request.return_value": [{"running": True}]})
+    parts = {kind: [{}] * count for kind in ("vhosts", "users", "queues", "bindings")}
+    Broker(api, "admin", Commands(), "ctl").load(parts)
+    sent = [call.args[2] for call in api.request.call_args_list if call.args[0] == "POST"]
+    assert [{kind: len(entries) for kind, entries in one.items()} for one in sent] == requests
