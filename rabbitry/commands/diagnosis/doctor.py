@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import difflib
 import time
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
@@ -20,6 +19,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.checks.judge import
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems import celery_dead_letters
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.problems.catalog import checks, judge_of
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.verdict import BAD_ENDS, Verdict, verdict
+from ansible_collections.rabbitry.stack.plugins.module_utils.messages import slips
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted
 
 from rabbitry import report
@@ -136,9 +136,10 @@ def choose(slugs: Collection[str]) -> dict[str, Check]:
     for slug in slugs:
         matching = {slug} & every.keys() or {name for name in every if slug in name}
         if not matching:
-            close = difflib.get_close_matches(slug, [*every, *{name.partition("/")[0] for name in every}], 1)
-            like = f" {close[0]}" if close else ""
-            raise StackError(f"`doctor` has no check `{slug}`", f"./inv doctor{like}", exit_code=BLIND)
+            like = slips.meant(slug, [*every, *(name.partition("/")[0] for name in every)])
+            raise StackError(
+                f"`doctor` has no check `{slug}`", f"./inv doctor {like}".strip(), exit_code=BLIND
+            )
         chosen |= matching
     return {name: check for name, check in every.items() if name in chosen}
 
