@@ -1,5 +1,6 @@
 # What the programs of an application run in: workers, beat and Flower. It is built from a directory that
 # `./inv up --on compose` writes, where these values are those of one application.
+ARG RABBITRY_BASE=debian:trixie-slim
 ARG RABBITRY_HOME=/opt/rabbitry
 ARG RABBITRY_ACCOUNT=celery
 ARG RABBITRY_STATE="/var/lib/rabbitry/beat /var/lib/rabbitry/flower"
@@ -10,7 +11,7 @@ ARG RABBITRY_PACKAGES=""
 ARG RABBITRY_PROJECT=""
 ARG RABBITRY_PROJECT_WITH_LOGIN=""
 
-FROM debian:trixie-slim AS build
+FROM ${RABBITRY_BASE} AS build
 LABEL rabbitry.recipe=compose/Dockerfile
 ARG RABBITRY_PACKAGES
 RUN apt-get update \
@@ -33,7 +34,7 @@ COPY package/ package/
 COPY fill.py environment.json ./
 RUN python3 fill.py /build/uv/bin/uv "$RABBITRY_HOME"
 
-FROM debian:trixie-slim AS system
+FROM ${RABBITRY_BASE} AS system
 LABEL rabbitry.recipe=compose/Dockerfile
 ARG RABBITRY_PACKAGES
 RUN apt-get update \

@@ -74,7 +74,7 @@ services:
 
   redis-server:
     <<: *service
-    image: redis:8.2.13
+    image: ${RABBITRY_REDIS_IMAGE:-redis:8.2.13}
     user: redis
     command: [redis-server, /etc/redis/redis.conf]
     ports:

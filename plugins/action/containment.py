@@ -13,8 +13,8 @@ from typing import Any, Final
 import yaml
 from ansible.errors import AnsibleActionFail
 
-from ..module_utils.containers import build_secrets
-from ..module_utils.containers.docker_cli import has_buildkit
+from ..module_utils.containers import build_secrets, substitutes
+from ..module_utils.containers.docker_cli import has_buildkit, is_rootless
 from ..module_utils.host import files
 from ..module_utils.packing import pack
 from ..module_utils.releases import archive
@@ -79,10 +79,15 @@ class ActionModule(Action):
         result: dict[str, Any] = super().run(tmp, task_vars)
         given = dict(self._task.args)
         group = os.getgid() or GROUP
-        root = Path(given["directory"])
+        root, instead = Path(given["directory"]), substitutes.in_use()
+        given["variables"] = {
+            "RABBITRY_GID": 0 if is_rootless() else group,
+            **{name: instead.get(value, value) for name, value in given["variables"].items()},
+        }
+        base = instead.get(substitutes.BASE, substitutes.BASE)
         try:
             programs, project = given["programs"], given["project"]
-            recipes = {app["label"]: self.recipe(app, programs, root, project) for app in given["apps"]}
+            recipes = {app["label"]: self.recipe(app, programs, root, project, base) for app in given["apps"]}
             images = {
                 label: f"{given['project']}:{label}-{compose_files.identity(recipe)}"
                 for label, recipe in recipes.items()
@@ -90,7 +95,7 @@ class ActionModule(Action):
             mounts = {app["label"]: self.live(app) for app in given["apps"]} if given["live"] else {}
             releases = [release(app, images[app["label"]], root) for app in given["apps"]]
             commits = commits_of(given["apps"], images, root)
-            wanted = dict(texts(given, images, commits, mounts, group, root, recipes))
+            wanted = dict(texts(given, images, commits, mounts, root, recipes))
             changed = [path for path, text in wanted.items() if files.read(path) != text.encode()]
             stale = compose_files.stray(root / compose_files.FILES, set(wanted))
             contexts = {root / compose_files.IMAGES / label: recipe for label, recipe in recipes.items()}
@@ -126,7 +131,7 @@ class ActionModule(Action):
 
     @staticmethod
     def recipe(
-        app: ContainedApp, programs: Sequence[ContainerFile], root: Path, project: str
+        app: ContainedApp, programs: Sequence[ContainerFile], root: Path, project: str, base: str
     ) -> list[archive.Entry]:
         """Return the files of the build context of an application's image. An application that this run keeps
         as it is gets the files of its last build.
@@ -135,6 +140,7 @@ class ActionModule(Action):
             return archive.read(root / compose_files.IMAGES / app["label"])
         image = app["image"]
         values = {
+            "RABBITRY_BASE": base,
             "RABBITRY_HOME": image["home"],
             "RABBITRY_ACCOUNT": image["account"],
             "RABBITRY_STATE": f'"{" ".join([*app["volumes"].values(), *writable_volumes(app).values()])}"',
@@ -217,7 +223,6 @@ def texts(
     images: Mapping[str, str],
     commits: Mapping[str, str],
     mounts: Mapping[str, str],
-    group: int,
     root: Path,
     recipes: Mapping[str, Sequence[archive.Entry]],
 ) -> Iterator[tuple[Path, str]]:
@@ -255,7 +260,7 @@ def texts(
             build.setdefault("secrets", []).append(name)
             document.setdefault("secrets", {})[name] = {"file": f"{build['context']}/{secret}"}
     yield root / compose_files.PROGRAMS, HEADER + yaml.safe_dump(document, sort_keys=False, width=110)
-    own = {"RABBITRY_PROJECT": given["project"], "RABBITRY_DIR": root, "RABBITRY_GID": group}
+    own = {"RABBITRY_PROJECT": given["project"], "RABBITRY_DIR": root}
     text = compose_files.variables({**own, **given["variables"], **compose_files.digests(given["servers"])})
     yield root / ".env", text
     if given["dotenv"]:

@@ -14,7 +14,6 @@ from rabbitry.errors import Fault
 from rabbitry.installation import IS_PACKAGED, VENV
 from rabbitry.stack.environment import Environment
 
-NEWEST_BROKER = broker_image.NEWEST
 UPDATE = "uv tool upgrade rabbitry && ./inv up" if IS_PACKAGED else "git pull && ./inv up"
 NEWER_PYTHON = (
     "uv tool upgrade --python 3.13 rabbitry"
@@ -42,7 +41,7 @@ def ended(environment: Environment, today: date, *, has_vendor: bool = False) ->
     used = {"ansible-core-" + ".".join(metadata.version("ansible-core").split(".")[:2])}
     used |= {"rabbitmq-vendor"} if has_vendor else set()
     if image := broker_of(environment):
-        used |= {"rabbitmq-image" if image == NEWEST_BROKER else "rabbitmq-older-image"}
+        used |= {"rabbitmq-image" if image.endswith(broker_image.NEWEST) else "rabbitmq-older-image"}
         used |= {"redis-image", "debian-image"}
     for pin in PINS:
         if pin.name in used and pin.has_ended(today):

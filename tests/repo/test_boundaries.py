@@ -72,6 +72,13 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
         f"{COLLECTION}.plugins.plugin_utils.source",
         "dotenv",
     ),
+    # It builds the substitutes of the pinned images.
+    "rabbitry/commands/setup/images.py": (
+        "rabbitry",
+        *SHARED,
+        f"{COLLECTION}.plugins.plugin_utils.stack.broker_image",
+        "docker",
+    ),
     # It builds an environment from the locks that `up` uses.
     "rabbitry/dev/packages.py": ("rabbitry", *PURE),
     "rabbitry/controller/file_changes.py": ("rabbitry", "watchfiles"),

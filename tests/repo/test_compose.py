@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from rabbitry.commands.setup import images
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.substitutes import BASE
+
 from tests.support.repository import files, load, text
 from tests.unit.shared.stack.plans import planned
 
@@ -35,13 +36,8 @@ def services() -> dict[str, dict[str, Any]]:
 
 def test_images_are_pinned_and_have_a_stand_in() -> None:
     for name, service in services().items():
-        image = service["image"].removeprefix("${RABBITRY_RABBITMQ_IMAGE:-").removesuffix("}")
-        assert re.fullmatch(r"[a-z]+:\d+\.\d+\.\d+(-[a-z]+)?", image), name
-    recipes = {
-        str(path.parent.relative_to(images.COMPOSE)) for path in images.needed_images().values() if path
-    }
-    assert recipes == {"images"}
-    assert all((path / "Dockerfile").exists() for path in images.needed_images().values() if path)
+        image = re.fullmatch(r"\$\{\w+_IMAGE:-([a-z]+):\d+\.\d+\.\d+(-[a-z]+)?\}", service["image"])
+        assert image and f"ARG RABBITRY_BASE={BASE}\n" in text(f"compose/images/{image[1]}/Dockerfile"), name
 
 
 def test_ports_are_published_on_the_address_of_the_model() -> None:

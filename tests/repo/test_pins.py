@@ -25,7 +25,7 @@ PLACES = {
     "rabbitmq-image": ("compose/.env.example", "=rabbitmq:{}-management"),
     "rabbitmq-older-image": ("compose/compose.yaml", ":-rabbitmq:{}-management"),
     "rabbitmq-vendor": ("inventory/group_vars/all/stack.yml", "stack_rabbitmq_vendor_version: {}\n"),
-    "redis-image": ("compose/compose.yaml", "image: redis:{}\n"),
+    "redis-image": ("compose/compose.yaml", "IMAGE:-redis:{}}}\n"),
 }
 DEBIAN = {"13": "trixie", "14": "forky"}
 # The first major version of each action that runs in a version of Node.
@@ -65,7 +65,9 @@ def test_a_pin_is_what_its_file_has(name: str) -> None:
 
 
 def test_the_applications_image_has_the_pinned_debian() -> None:
-    assert f"FROM debian:{DEBIAN[pin('debian-image').release]}-slim" in text("compose/Dockerfile")
+    assert f"ARG RABBITRY_BASE=debian:{DEBIAN[pin('debian-image').release]}-slim" in text(
+        "compose/Dockerfile"
+    )
 
 
 def test_each_locked_ansible_is_a_pin() -> None:
@@ -95,6 +97,7 @@ def test_every_pin_gets_fixes() -> None:
         ("rabbitmq:4.0.5-management", broker_image.OLDER),
         ("rabbitmq:4.2.9-management", "rabbitmq:4.2.9-management"),
         ("rabbitmq:4.4.0-management", broker_image.NEWEST),
+        (f"{broker_image.PREFIX}rabbitmq:4.4.0-management", broker_image.PREFIX + broker_image.NEWEST),
         ("rabbitmq:4.9.0-management", "rabbitmq:4.9.0-management"),
     ],
 )

@@ -17,9 +17,10 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers import substitutes
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.broker_image import NEWEST, REDIS
 
-from rabbitry.commands.setup.images import needed_images
 from rabbitry.servers.clients import Clients
 from rabbitry.stack.environment import Environment, find
 from rabbitry.stack.model import Stack
@@ -180,7 +181,8 @@ def held_images() -> Iterator[None]:
         fcntl.flock(lock, fcntl.LOCK_EX)
         run([sys.executable, str(ROOT / "tasks.py"), "images"], seconds=900)
         label = f"{HOLDER}={os.getpid()}"
-        held = [docker("create", "--label", label, image).out.strip() for image in needed_images()]
+        needed = (substitutes.in_use().get(name, name) for name in (substitutes.BASE, NEWEST, REDIS))
+        held = [docker("create", "--label", label, image).out.strip() for image in needed]
         _build_sample()
     try:
         yield

@@ -1,6 +1,7 @@
 # RabbitMQ from Debian's packages, for `./inv images`: what the official image of that name is to compose.yaml (the
 # account, the paths, the commands on PATH), and nothing beyond.
-FROM debian:trixie-slim
+ARG RABBITRY_BASE=debian:trixie-slim
+FROM ${RABBITRY_BASE}
 LABEL rabbitry.recipe="Debian's packages"
 RUN groupadd --system --gid 999 rabbitmq \
  && useradd --system --uid 999 --gid rabbitmq --home-dir /var/lib/rabbitmq --shell /usr/sbin/nologin rabbitmq \

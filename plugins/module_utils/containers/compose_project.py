@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from ..host.layout import TEMPORARY
-from . import handover
+from . import handover, substitutes
 from .docker_cli import (
     LOG_LINES,
     NOTE,
@@ -165,10 +165,10 @@ class Compose:
         return bool(unhealthy)
 
     def forget_images(self) -> None:
-        """Remove the application's images that no container uses, if Docker allows it."""
+        """Remove the application's images and old substitutes that no container uses, if Docker allows it."""
         names = run(["docker", "image", "ls", self.project, "--format", "{{.Repository}}:{{.Tag}}"]).split()
         used = {one.image for one in self.containers()}
-        for name in set(names) - used:
+        for name in {*names, *substitutes.replaced()} - used:
             run(["docker", "image", "rm", name], failing=True)
 
     def forget_private_layers(self) -> None:

@@ -6,6 +6,7 @@ import functools
 import json
 import subprocess
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -59,6 +60,13 @@ def build_environment() -> Mapping[str, str]:
 def has_buildkit() -> bool:
     """Whether images are built by BuildKit, and not by the old builder."""
     return {**programs.environment(), **build_environment()}.get("DOCKER_BUILDKIT") not in ("0", "false")
+
+
+def is_rootless() -> bool:
+    """Whether Docker runs without root. Containers then see the user's files as root's."""
+    with suppress(DockerError):
+        return "name=rootless" in run(["docker", "info", "--format={{.SecurityOptions}}"])
+    return False
 
 
 def run(argv: Sequence[str], seconds: float = SHORT, both: bool = False, failing: bool = False) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
@@ -12,7 +13,6 @@ from .docker_cli import PROJECT, SERVICE, DockerError, inspect_listed, run
 
 PATIENCE = 15
 VALUES = f"{PROJECT}.environment_file"
-PID = Path("/run/docker.pid")
 
 
 class PublishedPort(TypedDict):
@@ -51,7 +51,7 @@ def describe_docker() -> Engine:
         compose="",
         fault="",
         published=[],
-        files=_open_files(),
+        files=min(filter(None, map(_open_files, _pid_files())), default=0),
         services={},
         values={},
         brokers={},
@@ -105,7 +105,13 @@ def _services(containers: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
     return services
 
 
-def _open_files(pid: Path = PID, proc: Path = Path("/proc")) -> int:
+def _pid_files() -> list[Path]:
+    """Those of the machine's engine and of the user's rootless one."""
+    own = os.environ.get("XDG_RUNTIME_DIR") or f"/run/user/{os.getuid()}"
+    return [Path(folder, "docker.pid") for folder in ("/run", own)]
+
+
+def _open_files(pid: Path, proc: Path = Path("/proc")) -> int:
     """The engine's own hard limit of open files, which is also the highest that a container can get."""
     with suppress(OSError, ValueError, IndexError):
         limits = (proc / pid.read_text(encoding="ascii").strip() / "limits").read_text(encoding="ascii")

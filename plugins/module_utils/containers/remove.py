@@ -9,9 +9,8 @@ from typing import Any, TypedDict
 from ..host import trees
 from .compose_project import Compose
 from .docker_cli import PROJECT, DockerError, inspect_listed, run
+from .substitutes import RECIPE
 
-# The label of images that were built by this repository.
-RECIPE = "rabbitry.recipe"
 SERVERS = ("rabbitmq-server", "redis-server")
 # How the names of the volumes begin that applications write to.
 FILES = "files-"

@@ -38,6 +38,7 @@ def containers(servers: Servers) -> Containers:
             "RABBITRY_REDIS_PORT": decisions.stack_redis_port,
             "RABBITRY_MONITOR_USER": decisions.stack_monitor_user,
             "RABBITRY_RABBITMQ_IMAGE": broker_image.choose_image(servers.inputs.host.broker_image),
+            "RABBITRY_REDIS_IMAGE": broker_image.REDIS,
             "RABBITRY_OPEN_FILES": min(decisions.stack_open_files, most_files),
             "RABBITRY_MEMORY": decisions.stack_container_memory,
         },

@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 import hashlib
-import re
 import shutil
 import tempfile
-from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-import yaml
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.substitutes import (
+    BASE,
+    PREFIX,
+    RECIPE,
+)
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.broker_image import NEWEST, REDIS
 
 from rabbitry import report
 from rabbitry.containers import docker
 from rabbitry.controller import programs
-from rabbitry.doctor.pins import NEWEST_BROKER, broker_of
+from rabbitry.doctor.pins import broker_of
 from rabbitry.errors import StackError
 from rabbitry.installation import PRODUCT
 from rabbitry.report import Progress
@@ -25,10 +28,8 @@ if TYPE_CHECKING:
     from docker import DockerClient
 
 COMPOSE = PRODUCT / "compose"
-RECIPE, KEY = "rabbitry.recipe", "rabbitry.key"
+KEY = "rabbitry.key"
 TIMEOUT = 900
-# An image has a tag, an earlier stage has none.
-FROM = re.compile(r"^FROM (\S+:\S+)", re.M)
 # Certificates of this machine's own authorities, which the images must trust too.
 CERTIFICATES = Path("/usr/local/share/ca-certificates")
 # As in Debian's official image: little documentation, and no service starts during its installation.
@@ -52,52 +53,39 @@ TRUST = (
 def images(environment: Environment, *, force: bool = False) -> None:
     """Build images that are missing or whose recipe has changed.
 
-    Images from elsewhere, such as the official ones, are left as they are.
+    They get names of their own, and a stack uses one where this machine lacks the official image.
 
     --force, -f: rebuild images that already exist
     """
     engine = docker.client(TIMEOUT)
-    rows: list[tuple[str, ...]] = []
     with report.progress() as progress:
-        for name, recipe in needed_images(broker_of(environment) or NEWEST_BROKER).items():
-            rows.append((name, _build_if_needed(engine, name, recipe, force, progress)))
-        for name, context in applications(environment):
-            with progress.step(f"Image {name}") as phase:
-                phase.changed = int(_labels(engine, name) is None)
-                if phase.changed:
-                    _build(engine, context, name, {})
-            rows.append((name, "compose/Dockerfile"))
+        base = _build_if_needed(engine, BASE, "", force, progress)
+        servers = (broker_of(environment) or NEWEST, REDIS)
+        rows = [base, *(_build_if_needed(engine, name, base[0], force, progress) for name in servers)]
     report.table(rows, ("image", "made from"))
 
 
-def needed_images(broker: str = NEWEST_BROKER) -> dict[str, Path | None]:
-    """Return the Docker images that compose.yaml needs, in build order, each with the folder of its
-    Dockerfile; the base images come first and have None.
-    """
-    document = yaml.safe_load((COMPOSE / "compose.yaml").read_text(encoding="utf-8"))
-    named = [broker, document["services"]["redis-server"]["image"]]
-    recipes = {name: COMPOSE / "images" / name.partition(":")[0] for name in dict.fromkeys(named)}
-    files = [COMPOSE / "Dockerfile", *(path / "Dockerfile" for path in recipes.values())]
-    bases = {base for file in files for base in FROM.findall(file.read_text(encoding="utf-8"))}
-    return {**dict.fromkeys(sorted(bases)), **recipes}
-
-
 def _build_if_needed(
-    engine: DockerClient, name: str, recipe: Path | None, force: bool, progress: Progress
-) -> str:
-    """Build an image if needed; returns what it is made from."""
-    labels = _labels(engine, name)
+    engine: DockerClient, official: str, base: str, force: bool, progress: Progress
+) -> tuple[str, str]:
+    """Build the substitute of an image if needed, on the image `base` or else from nothing. Returns the image
+    that a stack gets, and what that is made from.
+    """
+    labels = _labels(engine, official)
     if labels is not None and RECIPE not in labels:
-        return "unchanged: it was not built here"
-    key = _key(recipe)
-    if labels is None or force or labels.get(KEY) != key:
-        with progress.step(f"Image {name}") as phase:
+        return official, "unchanged: it was not built here"
+    official = official.removeprefix(PREFIX)
+    name, recipe = PREFIX + official, COMPOSE / "images" / official.partition(":")[0]
+    text = (recipe / "Dockerfile").read_text(encoding="utf-8") if base else "\0".join((*OPTIONS, TRUST))
+    key = hashlib.sha256(text.encode()).hexdigest()[:12]
+    if force or (_labels(engine, name) or {}).get(KEY) != key:
+        with progress.step(f"Image in place of {official}") as phase:
             phase.changed = 1
-            if recipe:
-                _build(engine, recipe, name, {KEY: key})
+            if base:
+                _build(engine, recipe, name, key, base)
             else:
                 _bootstrap(engine, name, key)
-    return str((_labels(engine, name) or {}).get(RECIPE, ""))
+    return name, str((_labels(engine, name) or {}).get(RECIPE, ""))
 
 
 def _bootstrap(engine: DockerClient, name: str, key: str) -> None:
@@ -123,11 +111,18 @@ def _bootstrap(engine: DockerClient, name: str, key: str) -> None:
         engine.api.import_image_from_file(archive, repository=repository, tag=tag, changes=changes)
 
 
-def _build(engine: DockerClient, folder: Path, name: str, labels: Mapping[str, str]) -> None:
+def _build(engine: DockerClient, folder: Path, name: str, key: str, base: str) -> None:
     from docker.errors import APIError, BuildError
 
     try:
-        engine.images.build(path=str(folder), tag=name, rm=True, labels=dict(labels), timeout=TIMEOUT)
+        engine.images.build(
+            path=str(folder),
+            tag=name,
+            rm=True,
+            labels={KEY: key},
+            buildargs={"RABBITRY_BASE": base},
+            timeout=TIMEOUT,
+        )
     except BuildError as error:
         output = [line for each in error.build_log for line in str(each.get("stream", "")).splitlines()]
         raise StackError(
@@ -144,21 +139,3 @@ def _labels(engine: DockerClient, name: str) -> dict[str, Any] | None:
         return dict(engine.images.get(name).labels)
     except ImageNotFound:
         return None
-
-
-def applications(environment: Environment) -> list[tuple[str, Path]]:
-    """Return each application's image name and build folder, from the compose file of the last `up`."""
-    path = environment.state / "compose" / "programs.yaml"
-    if not path.exists():
-        return []
-    services = yaml.safe_load(path.read_text(encoding="utf-8"))["services"].values()
-    return [
-        (service["image"], path.parent / service["build"]["context"])
-        for service in services
-        if "build" in service
-    ]
-
-
-def _key(recipe: Path | None) -> str:
-    text = (recipe / "Dockerfile").read_text(encoding="utf-8") if recipe else "\0".join((*OPTIONS, TRUST))
-    return hashlib.sha256(text.encode()).hexdigest()[:12]

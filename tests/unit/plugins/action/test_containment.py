@@ -38,7 +38,7 @@ def test_only_what_the_build_imports_can_outdate_an_image() -> None:
 def test_running_containers_keep_their_health_checks_when_the_release_is_replaced(tmp_path: Path) -> None:
     servers = {"rabbitmq-server": {"files": [], "watch": []}, "redis-server": {"files": [], "watch": []}}
     given = {"project": "p", "apps": [], "servers": servers, "bind": "", "variables": {}, "dotenv": ""}
-    texts = dict(containment.texts(given, {}, {}, {}, 1, tmp_path, {}))
+    texts = dict(containment.texts(given, {}, {}, {}, tmp_path, {}))
     programs = {path.name: path.read_text() for path in (ROOT / "compose/health").iterdir()}
     assert programs == {path.name: text for path, text in texts.items() if path.parent == tmp_path / "health"}
     mounts = [line for line in (ROOT / "compose/compose.yaml").read_text().splitlines() if ":ro" in line]
@@ -52,7 +52,7 @@ def test_an_image_keeps_the_commit_that_it_was_first_built_from(tmp_path: Path) 
         )
         given = {"project": "p", "apps": [], "servers": {}, "bind": "", "variables": {}, "dotenv": ""}
         with patch.object(containment.compose_files, "digests", return_value={}):
-            texts = dict(containment.texts(given, {}, found, {}, 1, tmp_path, {}))
+            texts = dict(containment.texts(given, {}, found, {}, tmp_path, {}))
         path = tmp_path / containment.COMMITS
         path.write_text(texts.get(path, "{}"))
         return found
