@@ -12,6 +12,7 @@
   vars:
     wiring_app: "{{ rabbitry_each_app }}"
     celery_app_build_for_site_arguments:
+      repairs: "{{ rabbitry_repairs | default(false) and rabbitry_each_app.label not in ansible_facts.rabbitry.replaced | default([]) }}"
       installs_packages: "{{ 'rabbitry_python' not in group_names }}"
       reads_source: "{{ rabbitry_each_app.label not in rabbitry_plan.kept }}"
       keeps_release: "{{ rabbitry_each_app.label in ansible_facts.rabbitry.kept | default([]) }}"

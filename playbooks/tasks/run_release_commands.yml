@@ -21,6 +21,7 @@
       vars:
         wiring_app: "{{ rabbitry_each_app }}"
         celery_app_run_release_commands_arguments:
+          repairs: "{{ rabbitry_repairs | default(false) and rabbitry_each_app.label not in ansible_facts.rabbitry.replaced | default([]) }}"
           in_turn: "{{ 'rabbitry_in_turn' in group_names }}"
           stands_in: "{{ rabbitry_stands_in | default(false) }}"
       when: "'celery_app' in ansible_facts.rabbitry.roles and wiring_app.release_commands | length > 0"

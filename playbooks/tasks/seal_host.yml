@@ -2,8 +2,13 @@
 - name: Record that the host is set up
   rabbitry.stack.seal:
     env: "{{ stack_env }}"
-    digest: "{{ ansible_facts.rabbitry.digest }}"
+    # A repair makes fewer checks, so it keeps the recorded version of Rabbitry: the first `up` with a new one is still due.
+    digest: "{{ ansible_facts.rabbitry.digest | replace(seal_version, seal_earlier or seal_version) }}"
     passwords_of: "{{ stack_state_dir }}"
+  vars:
+    seal_version: "{{ ansible_facts.rabbitry.digest.split() | select('match', 'code=') | first }}"
+    seal_recorded: "{{ ansible_facts.rabbitry.sealed.digest | default('') if rabbitry_repairs | default(false) else '' }}"
+    seal_earlier: "{{ seal_recorded.split() | select('match', 'code=') | join }}"
 
 # The next run needs them: when it changes a password, Redis accepts both until all services have the new one.
 - name: Remember the passwords of the services

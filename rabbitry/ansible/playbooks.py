@@ -30,6 +30,8 @@ from rabbitry.stack.model import COMPOSE
 BEGINS = "Mark the host as busy"
 # It only asks, for any command. Like a dry run it takes no lock; it has a log only if it fails.
 GUARD = "playbooks/steps/guard"
+# For a run of `site` that is not `up`: values for development in a release that stays do not stop it.
+REPAIRS = {"rabbitry_repairs": True}
 
 
 @dataclass(frozen=True)

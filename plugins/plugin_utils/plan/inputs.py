@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, fields
 from pathlib import PurePath
 from typing import Any
 
+from ...module_utils.stack.groups import STACK_GROUPS
 from ..schema.app_keys import only_app_settings
 from ..schema.stack_types import AppSettings, StackValues
 from ..stack.application_facts import AppFacts
@@ -155,6 +156,9 @@ class Inputs:
     """Whether the run reads the source of no application, as on the way back to an earlier release."""
 
 
-def is_server(given: Mapping[str, object]) -> bool:
-    """Whether the host with the variables `given` is a server, and not the developer's own machine."""
-    return given.get("ansible_connection") != "local" or "rabbitry_settings" in given
+def is_server(given: Mapping[str, Any]) -> bool:
+    """Whether the host with the variables `given` is a server. It is not if it is the machine that runs
+    Rabbitry and carries the whole stack, unless `init --env` has made the environment.
+    """
+    hosts = {host for group in STACK_GROUPS for host in given.get("groups", {}).get(group, ())}
+    return given.get("ansible_connection") != "local" or "rabbitry_settings" in given or len(hosts) > 1

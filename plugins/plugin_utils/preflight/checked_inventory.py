@@ -133,6 +133,7 @@ def judge_host(inventory: Inventory, host: ProbedHost, project: str) -> list[str
             str(host.stack["stack_env"]),
             host.target.host,
         )
-    of_sources, about_sources = host.judge_sources(given)
+    installs_code = given.get("rabbitry_ships") and not given.get("rabbitry_repairs")
+    of_sources, about_sources = host.judge_sources(given) if installs_code else ([], [])
     faults += of_sources
     return warnings + host.warnings() + about_sources

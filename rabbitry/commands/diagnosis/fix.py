@@ -123,6 +123,12 @@ class Run(NamedTuple):
     only: str = ""
     extra: Mapping[str, object] = {}
 
+    def play(self, environment: Environment, progress: Progress, *, check: bool = False) -> None:
+        extra = {**self.extra, **playbooks.REPAIRS}
+        playbooks.run(
+            self.playbook, environment, check=check, extra=extra, listen=progress.hear, only=self.only
+        )
+
 
 class Remedy(NamedTuple):
     """All that the fix of an entry does for its findings: first the `runs`, then the steps of `services`."""
@@ -164,9 +170,7 @@ def _show_dry_runs(environment: Environment, runs: Sequence[Run], progress: Prog
     """Run the playbooks in check mode, whose progress names each restart with its reason."""
     for run in (run for at, run in enumerate(runs) if run not in runs[:at]):
         try:
-            playbooks.run(
-                run.playbook, environment, check=True, extra=run.extra, listen=progress.hear, only=run.only
-            )
+            run.play(environment, progress, check=True)
         except StackError as error:
             if error.exit_code == playbooks.INTERRUPTED:
                 raise
@@ -189,7 +193,7 @@ def _carry_out(environment: Environment, remedies: Sequence[Remedy], progress: P
     with alerts_silenced(environment, stack, "fix"):
         for remedy in remedies:
             for run in (run for run in remedy.runs if run not in done):
-                playbooks.run(run.playbook, environment, extra=run.extra, listen=progress.hear, only=run.only)
+                run.play(environment, progress)
             services = remedy.services
             if services.differences and services.steps:
                 # `up` may have started or restarted the services itself.

@@ -98,6 +98,7 @@ def rebuild(
     begun = replace(begun, export=given) if given else begun
     begun.write(note)
     extra: dict[str, Any] = {
+        **playbooks.REPAIRS,
         "rabbitry_rebuilds": True,
         "rabbitry_full": True,
         "rabbitry_aside": begun.stamp,

@@ -36,7 +36,7 @@ from rabbitry.stack.model import Stack
 
 # The variables that the options give to the playbook.
 Variables = Mapping[str, object]
-KEEPS_RELEASES = {"rabbitry_keeps_releases": True}
+KEEPS_RELEASES = {"rabbitry_keeps_releases": True, **playbooks.REPAIRS}
 
 
 def up(

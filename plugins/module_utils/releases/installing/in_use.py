@@ -18,6 +18,8 @@ from ..origin import ANY_COMMIT, SHORT, origin_of
 from ..refusals import ALL, refuse_addresses, refuse_development
 from ..side_by_side import VersionedDirectory, target
 
+ALLOWS = "allows for development:"
+
 
 def conditions(params: ReleaseArguments, venv: str) -> list[str]:
     """What a release's note records of an import: environment, module, account and variables."""
@@ -29,8 +31,13 @@ def conditions(params: ReleaseArguments, venv: str) -> list[str]:
     ]
     trial += [] if params["collectstatic"] else ["without collectstatic"]
     allowed = params["allow_development"]
-    trial += [] if ALL in allowed else [" ".join(["allows for development:", *sorted(allowed)])]
+    trial += [] if ALL in allowed else [" ".join([ALLOWS, *sorted(allowed)])]
     return trial + (["with beat"] if params["beat"] else [])
+
+
+def has_passed(trial: Sequence[str], earlier: Iterable[Sequence[str]]) -> bool:
+    """Whether an `earlier` import had the conditions `trial`, or these and a check for development."""
+    return any(trial in (one, [word for word in one if not word.startswith(ALLOWS)]) for one in earlier)
 
 
 def environment_checksum(environment_file: str) -> str:
@@ -67,7 +74,7 @@ def try_in_use(
     releases = VersionedDirectory(home, "release")
     if not (digest := repair.in_use(releases)) or check:
         return {"changed": False}
-    is_tried = conditions(params, target(home, "venv")) in releases.facts(digest).tried
+    is_tried = has_passed(conditions(params, target(home, "venv")), releases.facts(digest).tried)
     words = trial_words(params["pools"], has_beat=params["beat"], is_before_servers=params["before_servers"])
     try:
         check_programs(params["programs"], home / "venv")

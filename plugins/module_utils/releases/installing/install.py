@@ -31,7 +31,7 @@ from ..side_by_side import VersionedDirectory, switch, target
 from . import release_files
 from .building import Build, Steps, is_collectstatic
 from .data_folders import DataFolders, make_missing
-from .in_use import check_programs, conditions, try_in_use
+from .in_use import check_programs, conditions, has_passed, try_in_use
 from .missing_variables import import_naming_missing_variables
 
 
@@ -249,7 +249,7 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
     trial, facts = conditions(params, new_links[1]), note or Note()
     trials, report = facts.tried, facts.report or {}
     # The note has the report of the last import alone.
-    tried = trials[-1:] == [trial] and None not in (facts.report, facts.built)
+    tried = has_passed(trial, trials[-1:]) and None not in (facts.report, facts.built)
     # A site needs its static files, and what was in their way may be gone.
     tried = tried and not (params["programs"] and facts.uncollected)
     # So may the reason why an address could not be used.

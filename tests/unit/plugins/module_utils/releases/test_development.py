@@ -80,6 +80,13 @@ def test_one_refusal_has_missing_variables_and_all_values(tmp_path):
     assert all(f"`{name}`" in said for name in ("TEA", "CUP", "DEBUG", "SECRET_KEY"))
 
 
+def test_a_repair_does_not_import_a_release_again_that_has_passed(home):
+    home.converge(allow_development=[])
+    assert not home.converge(allow_development=["*"])["changed"] and len(home.asked) == 1
+    home.converge(allow_development=["DEBUG"])
+    assert len(home.asked) == 2
+
+
 def test_a_release_that_runs_already_is_judged_and_stays(home):
     home.development = [{"name": "DEBUG", "mode": "True", "files": []}]
     home.converge()

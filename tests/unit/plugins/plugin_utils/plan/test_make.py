@@ -6,6 +6,7 @@ import sys
 from urllib.parse import urlsplit
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan import inputs
 
 from tests.unit.shared.stack.healthy_model import HEALTHY
 from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
@@ -132,6 +133,19 @@ def test_only_this_machine_gets_the_controllers_tools() -> None:
     here, far = planned(host={"connection": "local"}), planned()
     assert (here.by_app["app"].celery_app.uv, here.watch.python) == ("/srv/uv", "/usr/bin/python3.11")
     assert (far.by_app["app"].celery_app.uv, far.watch.python) == ("", "/usr/bin/python3")
+
+
+@pytest.mark.parametrize(
+    ("given", "expected"),
+    [
+        ({"groups": {"brokers": ["here"], "workers": ["here"], "printers": ["other"]}}, False),
+        ({"groups": {"brokers": ["here"], "workers": ["here", "web2"]}}, True),
+        ({"ansible_connection": "ssh"}, True),
+        ({"rabbitry_settings": "settings.yml"}, True),
+    ],
+)
+def test_only_a_machine_that_has_its_whole_stack_may_be_a_laptop(given: dict, expected: bool) -> None:
+    assert inputs.is_server({"ansible_connection": "local", **given}) is expected
 
 
 @pytest.mark.parametrize(("is_server", "allowed"), [(True, ["DEBUG"]), (False, ["*"])])

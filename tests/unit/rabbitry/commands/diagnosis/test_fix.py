@@ -63,6 +63,14 @@ def test_an_unknown_fix_is_told_what_is_like_it(site: Site, name: str, said: str
     assert site.runs == []
 
 
+def test_each_playbook_of_a_fix_runs_as_a_repair(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    given = []
+    monkeypatch.setattr(playbooks, "run", lambda *_, extra, **__: given.append(extra))
+    with report.progress() as progress:
+        fix.Run("site", extra={"rabbitry_only": "web1"}).play(site.environment, progress)
+    assert given == [{"rabbitry_only": "web1", "rabbitry_repairs": True}]
+
+
 def test_check_only_tells(site: Site, capsys: pytest.CaptureFixture[str]) -> None:
     fix.fix(site.environment, "permissions", check=True)
     assert site.runs == ["permissions check"]
