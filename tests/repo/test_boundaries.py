@@ -25,6 +25,7 @@ MAY_IMPORT: dict[str, tuple[str, ...]] = {
     "plugins/module_utils/in_application/": (
         f"{COLLECTION}.plugins.module_utils.in_application",
         f"{COLLECTION}.plugins.module_utils.messages.masking",
+        f"{COLLECTION}.plugins.module_utils.messages.phrases",
         f"{COLLECTION}.plugins.module_utils.network.database_login",
         f"{COLLECTION}.plugins.module_utils.redis.keys",
         f"{COLLECTION}.plugins.module_utils.outcomes.record_format",
