@@ -57,7 +57,7 @@ class ActionModule(ModuleRunner):
             arguments.update(more)
             return self.run_module("rabbitry.stack.release", arguments, task_vars)
 
-        if arguments.get("existing") or arguments.get("kept"):
+        if arguments.get("existing") or arguments.get("kept") or "report_of" in arguments:
             return call()
         package, cache = arguments.get("package"), arguments.get("cache")
         entries = installed(str(package)) if package else folder.read(source, arguments.get("exclude") or [])

@@ -46,6 +46,14 @@ options:
     description: Whether to install nothing, and only to import the release in use with these settings.
     type: bool
     default: false
+  report_of:
+    description: The digest of a release on the host, to install nothing and only return its RV(report); empty
+      for the release that was in use before the deployment O(run).
+    type: str
+  run:
+    description: The identifier of a deployment, as for M(rabbitry.stack.rollout).
+    type: str
+    default: ""
   package:
     description: The package that installs the application in O(venv). The release is then only its working
       directory.
@@ -201,16 +209,24 @@ notes:
 """
 
 
+from pathlib import Path
+
 from ..module_utils.arguments.release import ARGUMENTS
 from ..module_utils.module import ansible_module
+from ..module_utils.releases.history import report_of
 from ..module_utils.releases.installing.in_use import try_in_use
 from ..module_utils.releases.installing.install import converge
+from ..module_utils.releases.restore import convert_archives
 from ..module_utils.services.put_back import around_build
 
 
 def main() -> None:
     with ansible_module(ARGUMENTS) as module:
         params, check = module.params, module.check_mode
+        if (release := params["report_of"]) is not None:
+            module.exit_json(changed=False, report=report_of(params["home"], release, params["run"]))
+        if not check:
+            convert_archives(Path(params["home"]))
         # Once the servers are changed, only the new variables have their addresses.
         with around_build(params["home"], params["owner"], applies=params["before_servers"] and not check):
             module.exit_json(**(try_in_use if params["kept"] else converge)(params, check))

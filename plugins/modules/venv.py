@@ -1,5 +1,5 @@
 #!/usr/bin/python
-"""Build a Python environment from a lock file beside the earlier ones, and switch to it."""
+"""Build a Python environment from a lock file beside the earlier ones."""
 
 from __future__ import annotations
 
@@ -7,8 +7,8 @@ DOCUMENTATION = """
 module: venv
 short_description: Build a Python environment from a lock file with hashes
 description:
-  - Builds C(<home>/venvs/<digest>) with uv, from a lock file that has a hash for every package, and points
-    the link C(<home>/venv) to it.
+  - Builds C(<home>/venvs/<digest>) with uv, from a lock file that has a hash for every package.
+    M(rabbitry.stack.release) puts it in use.
   - An application's own lock file takes precedence. Packages that it lacks are taken from O(lock).
   - Where the application leaves a version open, that of the environment in use is kept if it fits, unless
     O(lock) is of another series of Celery.
@@ -60,7 +60,7 @@ options:
     type: dict
     default: {}
   use:
-    description: An existing environment on the host to use. Then nothing is built, and no link is created.
+    description: An existing environment on the host to use. Then nothing is built.
     type: str
     default: ""
   python:
@@ -100,10 +100,6 @@ options:
     type: str
     default: ""
     no_log: true
-  switch:
-    description: Whether to switch C(<home>/venv) to the environment.
-    type: bool
-    default: true
   keep:
     description: Number of environments to keep, including the one in use.
     type: int
@@ -122,11 +118,6 @@ path:
 digest:
   description: The digest of the environment, which is its name.
   type: str
-  returned: always
-removed:
-  description: Old environments that were removed, see O(keep).
-  type: list
-  elements: str
   returned: always
 notes:
   description: Changes made by hand that were undone, or could not be; a Python that is new or does not fit;
@@ -165,20 +156,14 @@ def main() -> None:
 
 
 def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
-    """Build an application's virtual environment, switch to it, and return the module's result. With `check`,
+    """Build an application's virtual environment, and return the module's result. With `check`,
     only report whether that would change the host.
 
     With `"needed": True` in the result, the caller has to send the package files and call again.
     """
     home = Path(params["home"])
     if params["use"]:
-        return {
-            "changed": False,
-            "path": build.given(params["use"]),
-            "digest": "",
-            "removed": [],
-            "notes": [],
-        }
+        return {"changed": False, "path": build.given(params["use"]), "digest": "", "notes": []}
     environments = side_by_side.VersionedDirectory(home, "venv")
     wish = pythons.Wish(**params["wish"])
     python = chosen_python.for_application(home, params["python"], params["wish"])
@@ -191,13 +176,11 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
     complete = dict.fromkeys(filter(None, [repair.in_use(environments), digest if built else ""]))
     # One of the recipe that is not `built` is removed below.
     damage = {other: rebuild.damage(environments, other) for other in complete if built or other != digest}
-    is_switched = not built or (params["switch"] and old_digest != digest)
-    changed = is_switched or any(damage.values())
+    changed = not built or any(damage.values())
     result: dict[str, Any] = {
         "changed": changed,
         "path": str(environments.path(digest)),
         "digest": digest,
-        "removed": [],
         "notes": notes,
     }
     if changed:
@@ -235,11 +218,9 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
                         message = f"{notes[0]['message']}; {error.message}"
                         raise DeploymentError(message, notes[0]["hint"], error.log) from error
                     raise
-            if params["switch"]:
-                side_by_side.switch(home, "venv", f"venvs/{digest}", ledger)
             used = {release.venv for release in History(home).used(params["keep"])}
             used |= {digest, environments.linked("venv")}
-            result["removed"] = environments.prune(params["keep"], used - {""}, ledger)
+            environments.prune(params["keep"], used - {""}, ledger)
     chosen_python.record(environments, digest, python, pythons.asked(params["python"], wish), ledger)
     environments.record(digest, ledger)
     ledger.save()

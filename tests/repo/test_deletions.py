@@ -62,7 +62,7 @@ EXCEPTIONS = {
         host/files.py unshare
         releases/access.py _seal
         releases/installing/data_folders.py _take_over keep_databases link
-        releases/restore.py _replace record_built
+        releases/restore.py _replace convert_archives
         releases/sharing.py link_bytecode replace_copies
         releases/side_by_side.py _delete move_away
         virtualenv/build.py fill
@@ -73,7 +73,6 @@ EXCEPTIONS = {
     "it is Rabbitry's own record, log, lock, cache or temporary file on a host": """
         backup/archive.py staging_directory
         backup/service.py take_away
-        releases/installing/release_files.py undo_changes
         placement/earlier.py forget
         releases/store.py prune read
         backup/writer.py write

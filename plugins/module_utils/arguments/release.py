@@ -14,6 +14,8 @@ ARGUMENTS: Spec = {
     'cache': {'type': 'str', 'default': ''},
     'existing': {'type': 'str', 'default': ''},
     'kept': {'type': 'bool', 'default': False},
+    'report_of': {'type': 'str'},
+    'run': {'type': 'str', 'default': ''},
     'package': {'type': 'str', 'default': ''},
     'origin': {'type': 'dict', 'default': {}},
     'venv': {'type': 'str', 'default': ''},
@@ -53,6 +55,8 @@ class ReleaseArguments(TypedDict):
     cache: str
     existing: str
     kept: bool
+    report_of: str
+    run: str
     package: str
     origin: dict[str, object]
     venv: str

@@ -22,7 +22,6 @@ ARGUMENTS: Spec = {
     'uv_lock': {'type': 'str', 'default': ''},
     'ca_file': {'type': 'str', 'default': ''},
     'index': {'type': 'str', 'default': '', 'no_log': True},
-    'switch': {'type': 'bool', 'default': True},
     'keep': {'type': 'int', 'default': 3},
     'archive': {'type': 'path'},
 }

@@ -8,6 +8,7 @@ import os
 import stat
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from pathlib import Path
@@ -80,11 +81,13 @@ class Manifest:
 
     @classmethod
     def read(cls, folder: Path) -> Manifest | None:
-        """The manifest that was saved in `folder`; None when it is missing or damaged."""
+        """The manifest that was saved in `folder`; None when it is missing or damaged, and until
+        `restore.convert_archives` has made its present form.
+        """
         try:
-            saved = _parsed((folder / NAME).read_bytes())
+            saved = None if files.status(folder / ARCHIVE) else parsed((folder / NAME).read_bytes())
             relinked = status.st_mtime if (status := files.status(folder / RELINKED)) else 0.0
-        except (OSError, ValueError, KeyError, TypeError, AttributeError):
+        except OSError:
             return None
         return saved and replace(
             saved, items={**saved.items}, closed={*saved.closed}, relinked=relinked, contents={}
@@ -140,12 +143,15 @@ class Manifest:
 
 # A check of a host reads the manifests of the release and of the environment in use several times.
 @lru_cache(maxsize=4)
-def _parsed(content: bytes) -> Manifest | None:
-    document = json.loads(content)
-    items = dict(zip(document["items"], map(Item._make, document["items"].values()), strict=True))
-    closed = set(document.get("closed", ()))
-    manifest = Manifest(items, float(document["verified"]), bool(document["only_code"]), closed)
-    return manifest if document.get("schema") == SCHEMA else None
+def parsed(content: bytes) -> Manifest | None:
+    """The manifest in the `content` of a file, which the caller must not change; None if it is damaged."""
+    with suppress(ValueError, KeyError, TypeError, AttributeError):
+        document = json.loads(content)
+        items = dict(zip(document["items"], map(Item._make, document["items"].values()), strict=True))
+        closed = set(document.get("closed", ()))
+        if document["schema"] == SCHEMA:
+            return Manifest(items, float(document["verified"]), bool(document["only_code"]), closed)
+    return None
 
 
 def mode_of(*, is_executable: bool, is_closed: bool) -> int:

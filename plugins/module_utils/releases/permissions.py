@@ -10,7 +10,7 @@ import stat
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
-from ..host import accounts, files
+from ..host import accounts
 from ..host.layout import HERE
 from ..placement.permission_rules import Owners, Standard, Tree
 from ..placement.permission_walk import Walk
@@ -121,9 +121,7 @@ class VersionedTree(Tree):
 def _recorded(versions: VersionedDirectory, digest: str) -> _Version | None:
     if digest.startswith(".") or versions.note(digest) is None:
         return None
-    records = versions.records(digest)
-    # Beside an archive, a manifest does not say which paths are closed.
-    recorded = (None if files.status(records / manifest.ARCHIVE) else Manifest.read(records)) or Manifest()
+    recorded = Manifest.read(versions.records(digest)) or Manifest()
     public = privacy.served(versions, digest) if versions.kind == "release" else None
     return _Version(recorded.items, recorded.closed, public)
 

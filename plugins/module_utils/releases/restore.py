@@ -6,7 +6,9 @@ import os
 import stat
 import tempfile
 import time
+import zlib
 from collections.abc import Iterable
+from dataclasses import replace
 from pathlib import Path
 
 from ..host import files, trees
@@ -14,15 +16,32 @@ from ..records.ledger import Ledger
 from . import archive, manifest, repair, transfer
 from .manifest import ARCHIVE, Difference, Item, Manifest
 from .sharing import BaseRelease
-from .side_by_side import VersionedDirectory
+from .side_by_side import REPAIR, VersionedDirectory
 from .store import Store
+
+
+def convert_archives(home: Path) -> None:
+    """Bring the records of releases up to Rabbitry 1.3.0 into the present form. An archive had their contents
+    and said which paths are closed. A release whose archive is damaged is left without records.
+    """
+    for packed in home.glob(f"{REPAIR}/release-*/{ARCHIVE}"):
+        with files.locked(packed.parent):
+            if not packed.exists():
+                continue
+            try:
+                closed = transfer.receive(home, packed).closed
+                if recorded := manifest.parsed((packed.parent / manifest.NAME).read_bytes()):
+                    files.flush_filesystems(packed.parent)
+                    replace(recorded, closed=closed).save(packed.parent)
+            except (archive.BundleError, zlib.error, FileNotFoundError):
+                (packed.parent / manifest.NAME).unlink(missing_ok=True)
+            packed.unlink()
 
 
 def recorded_whole(releases: VersionedDirectory, digest: str) -> Manifest | None:
     """A release's manifest if the host has all of its contents too, which Rabbitry 1.0.0 did not keep."""
-    recorded = Manifest.read(releases.records(digest))
-    if recorded is None or (releases.records(digest) / ARCHIVE).is_file():
-        return recorded
+    if (recorded := Manifest.read(releases.records(digest))) is None:
+        return None
     needed = {item.content for item in recorded.items.values() if item.is_file}
     return recorded if needed <= Store(releases.home).checksums() else None
 
@@ -64,17 +83,16 @@ def record_built(releases: VersionedDirectory, digest: str, before: Manifest, le
     path, folder = releases.path(digest), repair.make_records(releases, digest, ledger)
     built, store = Manifest.of(path, before), Store(releases.home)
     built.items = {name: item for name, item in built.items.items() if item.kind != manifest.SPECIAL}
-    stored, has_archive = store.checksums(), (folder / ARCHIVE).exists()
+    stored = store.checksums()
     for name, item in built.items.items():
         if item.is_file and item.content not in stored:
             store.add((path / name).read_bytes())
         status = os.lstat(f"{path}/{name}")
         # A shared file may be closed only because it is private in another release.
-        is_shared = item.is_file and status.st_nlink > 1 and not has_archive
+        is_shared = item.is_file and status.st_nlink > 1
         if name in before.closed if is_shared else not status.st_mode & stat.S_IRWXO:
             built.closed.add(name)
     built.save(folder)
-    (folder / ARCHIVE).unlink(missing_ok=True)
     return built
 
 
@@ -102,8 +120,6 @@ def put_back(
     releases: VersionedDirectory, digest: str, recorded: Manifest, differences: list[Difference], group: int
 ) -> None:
     """Undo a release's `differences` from its manifest `recorded`; `group` may read the closed files."""
-    if (packed := releases.records(digest) / ARCHIVE).is_file():
-        recorded.closed = transfer.receive(releases.home, packed).closed
     changed = {difference.name for difference in differences}
     below = tuple(f"{name}/" for name, item in recorded.items.items() if name in changed and not item.is_file)
     names = [name for name in recorded.items if name in changed or name.startswith(below)]

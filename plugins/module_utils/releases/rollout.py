@@ -157,6 +157,7 @@ class Rollout:
         digest, ledger = pair.release, Ledger(self.owner, self.ledgers)
         where = f"release {digest[:SHORT]} on {socket.gethostname()}"
         try:
+            restore.convert_archives(self.home)
             permissions.correct(VersionedDirectory(self.home, "venv"), pair.venv, ids, ledger)
             permissions.correct(releases, digest, ids, ledger)
             differences, notes = restore.restore(releases, digest, ids.get("group", -1), ledger)

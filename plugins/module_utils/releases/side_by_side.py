@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import json
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from typing import Concatenate, ParamSpec
 
 from ..host import files, trees
 from ..host.layout import HERE
@@ -17,6 +18,14 @@ from ..records.release_note import NOTE, Note
 REPAIR = "repair"
 # The folder in the home that says where each release came from.
 ORIGINS = "origins"
+Fields = ParamSpec("Fields")
+
+
+def _with_keywords_of(
+    _: Callable[Fields, Note],
+) -> Callable[[Callable[..., None]], Callable[Concatenate[VersionedDirectory, str, Fields], None]]:
+    """Let mypy check the keywords of a method as the fields of a note."""
+    return lambda method: method
 
 
 class VersionedDirectory:
@@ -46,6 +55,7 @@ class VersionedDirectory:
         """The note, or one that knows nothing."""
         return self.note(digest) or Note()
 
+    @_with_keywords_of(Note)
     def complete(self, digest: str, /, **facts: object) -> None:
         """Flush a release or an environment, then mark it as complete by its note, with `facts` added."""
         if facts.keys() != {"used"}:

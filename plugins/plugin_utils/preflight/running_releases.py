@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping
 
-from ...module_utils.stack.groups import APPLICATION_GROUPS
+from ...module_utils.stack.groups import APPLICATION, APPLICATION_GROUPS
 from ..stack.application_facts import remember_report
 from . import replacement
 from .macos import is_mac
@@ -50,7 +50,7 @@ def take_reports(
     for app, values in zip(host.apps, host.role_variables, strict=False):
         if app["label"] in labels:
             home, facts = values["celery_app_home"], values["celery_app_facts"]
-            asked = {"home": home, "release": host.facts["in_use"][home]["release"], "facts": facts}
-            report = run_module("rabbitry.stack.earlier_report", asked).get("report")
+            asked = {"owner": APPLICATION, "home": home, "report_of": host.facts["in_use"][home]["release"]}
+            report = run_module("rabbitry.stack.release", asked).get("report")
             is_new |= bool(report and remember_report(facts, report))
     return is_new

@@ -18,6 +18,5 @@
     uv_lock: "{{ lookup('ansible.builtin.file', 'locks/uv.txt') }}"
     ca_file: "{{ celery_app_ca_file }}"
     index: "{{ celery_app_index }}"
-    switch: false
     keep: "{{ celery_app_keep_releases }}"
   register: __celery_app_venv

@@ -58,7 +58,6 @@ def undo_changes(
             if is_new:
                 folder = repair.make_records(releases, name, ledger)
                 _received(releases, params, check).save(folder)
-                (folder / manifest.ARCHIVE).unlink(missing_ok=True)
             group = account(params["user"]).get("group", -1)
             found[name], repaired = restore.restore(releases, name, group, ledger)
             notes += repaired

@@ -11,7 +11,12 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.releases import archive, manifest, transfer
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import (
+    archive,
+    manifest,
+    restore,
+    transfer,
+)
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
@@ -251,17 +256,23 @@ def test_emptied_contents_are_sent_again_in_the_same_run(host: Host) -> None:
     assert host.up()["changed"] and (host.current / "rates/euro.py").read_text() == "RATE = 1"
 
 
-def test_a_release_of_1_3_is_repaired_from_its_archive(host: Host) -> None:
+@pytest.mark.parametrize("is_damaged", [False, True])
+def test_a_release_of_1_3_is_repaired_from_its_archive(host: Host, is_damaged: bool) -> None:
     (host.app / "rates/euro.py").chmod(0o600)
     records = host.home / f"repair/release-{deploy(host).name}"
     document = json.loads((records / "files.json").read_text())
     del document["closed"]
     (records / "files.json").write_text(json.dumps(document))
-    (records / "source.tar.gz").write_bytes(archive.pack(archive.read(host.app)))
+    (records / "source.tar.gz").write_bytes(
+        archive.pack(archive.read(host.app))[: 99 if is_damaged else None]
+    )
     (records / "relinked").unlink()
     shutil.rmtree(Store(host.home).folder)
     (rates := host.current / "rates/euro.py").unlink()
-    host.up(archive="")
+    restore.convert_archives(host.home)
+    assert host.up(archive="").get("needed", False) == is_damaged and not (records / "source.tar.gz").exists()
+    if is_damaged:
+        host.up()
     assert (rates.read_text(), rates.stat().st_mode & 0o777) == ("RATE = 1", 0o640)
 
 

@@ -18,6 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift import 
 from ansible_collections.rabbitry.stack.plugins.module_utils.facts.drift.differences import drift
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.ledger import Ledger
 from ansible_collections.rabbitry.stack.plugins.module_utils.records.release_note import NOTE
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases import side_by_side
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv import requirements
 from ansible_collections.rabbitry.stack.plugins.modules import venv
@@ -50,10 +51,15 @@ class Home:
             for path, text in {**texts, f"{info}/RECORD": "".join(rows) + f"{info}/RECORD,,\n"}.items():
                 wheel.writestr(path, text)
 
-    def converge(self, check: bool = False, **more: Any) -> dict[str, Any]:
+    def converge(self, check: bool = False, switch: bool = True, **more: Any) -> dict[str, Any]:
         params = {name: option.get("default") for name, option in venv.ARGUMENTS.items()}
         params |= {"owner": "celery_app", "home": str(self.link.parent), "lock": "", "requirements": "rates"}
-        return venv.converge({**params, "uv": UV, "python": sys.executable, **more}, check)
+        result = venv.converge({**params, "uv": UV, "python": sys.executable, **more}, check)
+        if switch and not check:
+            ledger = Ledger("celery_app", self.root / "ledger")
+            side_by_side.switch(self.link.parent, "venv", f"venvs/{result['digest']}", ledger)
+            ledger.save()
+        return result
 
     def uv(self, *words: str) -> None:
         subprocess.run(
