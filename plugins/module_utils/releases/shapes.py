@@ -5,8 +5,6 @@ from __future__ import annotations
 from pathlib import Path
 from typing import TypedDict
 
-from ..records.release_note import Note as Note
-
 
 class Account(TypedDict, total=False):
     """The ids of the application's account, as Popen takes them; {} where this process is not root."""

@@ -16,6 +16,7 @@ from ...host.layout import SAMPLE_MODULE
 from ...messages.masking import masked
 from ...records.changes import removal
 from ...records.ledger import Ledger
+from ...records.release_note import Note
 from ...services import supervisor
 from ...services.environment_file import secrets_in
 from ...stack.model_settings import is_own_backend, replaced_backend
@@ -26,7 +27,6 @@ from ..import_check import Imported, account, import_check, trial_words, unconsu
 from ..manifest import Manifest
 from ..origin import origin_of
 from ..refusals import refuse_addresses, refuse_development
-from ..shapes import Note
 from ..side_by_side import VersionedDirectory, switch, target
 from . import release_files
 from .building import Build, Steps, is_collectstatic
