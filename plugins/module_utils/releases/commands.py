@@ -136,7 +136,8 @@ def run_all(commands: Sequence[Sequence[str]], place: Place, kind: str = "releas
             raise DeploymentError(
                 f"the {kind} command {shown} {status}, as user `{place.user}`{cause}",
                 failure.hint
-                or f"correct this and try again; the next run starts over with the first {kind} command",
+                or "correct this, or write a variable that the command lacks into `stack_app_environment` "
+                f"in your group_vars; the next run starts over with the first {kind} command",
                 failure.lines,
                 missing=failure.module,
             )

@@ -116,6 +116,7 @@ def test_a_command_that_fails_keeps_what_runs(converge: Converge, done: Path, tm
         with pytest.raises(DeploymentError, match="exited with status 1") as raised:
             converge(2, "python migrate.py a", failing, "python migrate.py never")
         assert raised.value.log == ["***", "no such table"]
+        assert "`stack_app_environment`" in raised.value.hint
         assert "s3cret-token" not in f"{raised.value} {raised.value.hint}"
     assert current(tmp_path) == "VERSION = 1"
     # A release that was never in use goes, and the next run starts with its first command.
