@@ -122,23 +122,23 @@ def test_the_users_can_log_in_and_their_passwords_are_found(stack: Stack) -> Non
         stack.host.run(["rabbitmqctl", "authenticate_user", name], stdin=f"{password}\n")
 
 
+def steps_of_up(stack: Stack) -> list[str]:
+    return re.findall(r"^[=+] (\w+)", stack.checkout.inv("up", seconds=300).err, re.M)
+
+
 def test_up_finds_nothing_to_change_after_it(stack: Stack) -> None:
-    assert "RabbitMQ" not in stack.checkout.inv("up", seconds=300).out.partition("Test tasks")[0]
+    assert steps_of_up(stack) == ["Preflight", "Test"]
     stack.checkout.inv("up", "--full", seconds=300)
     assert stack.checkout.changed() == 0
     assert stack.running() == stack.pids
 
 
 def test_up_gives_a_further_user_and_takes_it_back_without_other_work(stack: Stack) -> None:
-    def up() -> list[str]:
-        steps = stack.checkout.inv("up", seconds=300).out.partition("\n\n")[0]
-        return re.findall(r"^[=+] (\w+)", steps, re.M)
-
     stack.declare(stack_users=[*DECLARED["stack_users"], {"name": "late", "password": "in time"}])
-    assert up() == ["Preflight", "RabbitMQ", "Test"]
+    assert steps_of_up(stack) == ["Preflight", "RabbitMQ", "Test"]
     stack.host.run(["rabbitmqctl", "authenticate_user", "late"], stdin="in time\n")
     stack.declare()
-    assert up() == ["Preflight", "RabbitMQ", "Test"]
+    assert steps_of_up(stack) == ["Preflight", "RabbitMQ", "Test"]
     assert "late" not in stack.api("GET", "/api/users")
 
 

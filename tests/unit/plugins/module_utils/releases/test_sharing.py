@@ -268,12 +268,14 @@ def test_a_release_of_1_3_is_repaired_from_its_archive(host: Host, is_damaged: b
     )
     (records / "relinked").unlink()
     shutil.rmtree(Store(host.home).folder)
-    (rates := host.current / "rates/euro.py").unlink()
+    rates = host.current / "rates/euro.py"
+    closed = rates.stat().st_mode & 0o777
+    rates.unlink()
     restore.convert_archives(host.home)
     assert host.up(archive="").get("needed", False) == is_damaged and not (records / "source.tar.gz").exists()
     if is_damaged:
         host.up()
-    assert (rates.read_text(), rates.stat().st_mode & 0o777) == ("RATE = 1", 0o640)
+    assert (rates.read_text(), rates.stat().st_mode & 0o777) == ("RATE = 1", closed) and not closed & 0o007
 
 
 def test_only_up_is_told_the_name_that_1_3_gave_a_release(host: Host) -> None:

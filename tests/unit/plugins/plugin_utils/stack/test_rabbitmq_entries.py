@@ -138,7 +138,7 @@ def test_a_shovel_needs_its_plugin() -> None:
         ),
         (
             {"stack_users": [{"name": "x", "limits": {"max-channels": -2}}]},
-            "`stack_users[0].limits.max-channels` is `-2` and must be at least 0",
+            "`stack_users[0].limits.max-channels` is `-2` and must be at least -1",
             "max-channels: 100",
         ),
         (

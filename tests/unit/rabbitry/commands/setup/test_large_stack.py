@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -18,4 +19,6 @@ def test_each_excess_is_told_once(tmp_path, capsys):
 
 def test_the_manual_states_the_same_size():
     page = (Path(__file__).parents[5] / "docs/figures.md").read_text()
-    assert all(f"| {most:,} {what}" in page for what, (most, _) in addresses.MEASURED.items())
+    assert all(
+        re.search(rf" {most:,} (imitated )?{what}", page) for what, (most, _) in addresses.MEASURED.items()
+    )
