@@ -142,6 +142,18 @@ def test_up_gives_a_further_user_and_takes_it_back_without_other_work(stack: Sta
     assert "late" not in stack.api("GET", "/api/users")
 
 
+def test_a_policy_that_the_broker_refuses_stays_out_of_its_file(stack: Stack) -> None:
+    wrong = {"vhost": "reports", "name": "wrong", "pattern": "^y", "definition": {"max-lenght": 5}}
+    stack.declare(stack_policies=[*DECLARED["stack_policies"], wrong])
+    for command in ("topology", "up"):
+        done = stack.checkout.inv(command, seconds=300, check=False)
+        assert done.rc == 1 and "max-lenght" in done.err
+        assert "max-lenght" not in stack.host.read("/etc/rabbitmq/definitions.json")
+    stack.declare()
+    stack.checkout.inv("up", seconds=300)
+    assert stack.running() == stack.pids
+
+
 def test_describe_starts_ansible_only_if_its_result_may_differ(stack: Stack) -> None:
     path = f"{CLONE}/.state/local/stack.json"
     written = stack.host.read(path)
