@@ -4,6 +4,7 @@
 #   reads_source: false gives the application only its configuration.
 #   keeps_release: the release in use stays in place of the source. It gets the source's settings, so it is imported with them.
 #   before_servers: broker and backend may not run yet, or not at their new addresses.
+#   repairs: as in release.yml.
 #   in_turn: the programs keep their code until replace_programs.yml replaces them.
 - name: Install the system packages
   ansible.builtin.import_tasks: packages.yml
@@ -31,6 +32,7 @@
           source: "{{ __celery_app_no_source if celery_app_build_for_site_arguments.keeps_release else __celery_app_fetched }}"
           venv: "{{ '' if celery_app_build_for_site_arguments.keeps_release else __celery_app_venv.path }}"
           commands: []
+          repairs: "{{ celery_app_build_for_site_arguments.repairs }}"
           switch: "{{ not __celery_app_waits }}"
           kept: "{{ celery_app_build_for_site_arguments.keeps_release }}"
           before_servers: "{{ celery_app_build_for_site_arguments.before_servers }}"

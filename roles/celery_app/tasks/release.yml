@@ -6,6 +6,7 @@
 #   kept (optional): the release in use is imported, and none is built.
 #   again (optional): a release that was rolled back is tried again.
 #   before_servers (optional): broker and backend may not run yet.
+#   repairs (optional): the release in use stays, and its values for development are not refused.
 #   stands_in (optional): this host runs the commands, because the first one is left out of the run.
 - name: Release is created
   module_defaults:
@@ -36,15 +37,13 @@
       writable: "{{ celery_app_writable }}"
       public: "{{ celery_app_public }}"
       build_commands: "{{ celery_app_build_commands }}"
-      allow_development: "{{ ['*'] if __celery_app_site_arguments.repairs | default(false) else celery_app_allow_development }}"
+      allow_development: "{{ ['*'] if celery_app_release_arguments.repairs | default(false) else celery_app_allow_development }}"
       collectstatic: "{{ celery_app_collectstatic }}"
       packages: "{{ celery_app_release_arguments.source.packages }}"
       command_seconds: "{{ celery_app_release_seconds }}"
       again: "{{ celery_app_release_arguments.again | default(false) }}"
       keep: "{{ celery_app_keep_releases }}"
   vars:
-    # With `repairs` among the arguments of `site`, the release in use stays, and its values for development are not refused.
-    __celery_app_site_arguments: "{{ celery_app_build_for_site_arguments | default(celery_app_run_release_commands_arguments | default({})) }}"
     __celery_app_runs_commands: "{{ celery_app_release_first | bool or celery_app_release_arguments.stands_in | default(false) }}"
     # With several hosts, no host uses a release that cannot be imported on another host, or whose commands have failed.
     __celery_app_waits_for_all_hosts: "{{ celery_app_release_shared | bool and celery_app_release_arguments.commands | length > 0 }}"
