@@ -15,7 +15,8 @@ from tests.support.wait import wait_until
 
 pytestmark = [pytest.mark.hosts, pytest.mark.long, pytest.mark.steps]
 
-RELEASES, BACKUP = {"1.6.0": "19be605c", "1.5.0": "289115d1", "1.4.0": "b56dfd05"}, "/srv/backup"
+# The workers of 1.4.0 wrote the record without the keys that later releases have added.
+RELEASE, BACKUP = "b56dfd05", "/srv/backup"
 
 
 def counts(stack):
@@ -33,11 +34,11 @@ def wait_for_counts(stack, *wanted):
     assert "TypeError" in stack.inv("tasks", "--failed", "--app", "early").out
 
 
-@pytest.fixture(scope="module", params=RELEASES)
-def stack(request):
+@pytest.fixture(scope="module")
+def stack():
     host = Host.start("trixie", "systemd", label="update-outcomes")
     try:
-        checkout = clone_released(host, RELEASES[request.param])
+        checkout = clone_released(host, RELEASE)
         apps = [{**APPS[0], "db": 0}, *APPS[1:]]
         host.write(f"{CLONE}/inventory/group_vars/local.yml", json.dumps({"stack_apps": apps}))
         checkout.inv("up", seconds=900)
