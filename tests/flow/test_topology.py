@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from tests.bench.ceilings import count
 from tests.support.checkout import CLONE, Checkout
 from tests.support.service import HostService
 
@@ -157,9 +158,9 @@ def test_a_policy_that_the_broker_refuses_stays_out_of_its_file(stack: Stack) ->
 def test_describe_starts_ansible_only_if_its_result_may_differ(stack: Stack) -> None:
     path = f"{CLONE}/.state/local/stack.json"
     written = stack.host.read(path)
-    assert "Inspect" not in stack.checkout.inv("describe").text
+    assert count(stack.checkout, lambda: stack.checkout.inv("describe")).starts == 0
     stack.host.write(path, written.replace('"env": "local"', '"env": "edited"'))
-    assert "Inspect" in stack.checkout.inv("describe").text
+    assert count(stack.checkout, lambda: stack.checkout.inv("describe")).starts == 1
     assert stack.host.read(path) == written
 
 
