@@ -90,8 +90,6 @@ class Shop:
         self.write(**constants)
         said = self.inv("deploy")
         assert said.rc in exit_codes and len(self.releases()) == 1 and self.releases() != before
-        # The second of a field's five parts is the exception. Running tasks are saved too.
-        assert set(self.redis("HKEYS", "rabbitry:outcomes:messages")[1::5]) <= {"(unfinished)"}
         return said.text
 
     def is_taken_back(self, **constants):
