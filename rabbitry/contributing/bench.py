@@ -14,7 +14,7 @@ from rabbitry.stack.environment import ROOT
 def names() -> list[str]:
     """The names of all measurements, which are the programs in tests/bench that take options."""
     files = (ROOT / "tests" / "bench").glob("*.py")
-    return sorted(path.stem for path in files if "argparse" in path.read_text(encoding="utf-8"))
+    return sorted(path.stem for path in files if "def main(arguments" in path.read_text(encoding="utf-8"))
 
 
 def bench(name: str = "provision", argv: Sequence[str] = tuple(sys.argv)) -> int:

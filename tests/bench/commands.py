@@ -2,26 +2,18 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 import os
 import statistics
 import sys
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from collections.abc import Sequence
 from dataclasses import dataclass
 
-from tests.bench import earlier
-from tests.support import ssh
-from tests.support.checkout import CLONE, ENVIRONMENT, Checkout
-from tests.support.docker import CommandFailed
-from tests.support.hosts import Host
-from tests.support.images import SUITES, why_not_built
-from tests.support.systems import Suite
+from tests.bench import shared
+from tests.support.checkout import ENVIRONMENT
 
 Seconds = dict[str, list[float]]
-DEADLINE = 300
 BY_HAND, STATUS = "rabbitmqctl, three calls", "status"
 RABBITMQCTL = """
 rabbitmqctl add_vhost hand && echo by-hand | rabbitmqctl add_user hand
@@ -34,39 +26,22 @@ OTHERS = ("up", "up --check", "smoke", "backup", "logs", "schedule", "secrets", 
 
 
 def main(arguments: Sequence[str]) -> int:
-    parser = argparse.ArgumentParser(prog="./inv bench commands", description=__doc__)
-    parser.add_argument("--suite", choices=SUITES, default="trixie")
-    parser.add_argument("--repeat", type=int, default=3)
+    parser = shared.parser("commands", __doc__, 3)
     parser.add_argument("--sizes", type=int, nargs="+", default=[20, 200], help="numbers of users and vhosts")
-    parser.add_argument("--ssh", action="store_true", help="run the commands on another host, over ssh")
-    earlier.add_option(parser)
     options = parser.parse_args(arguments)
-    if reason := why_not_built():
-        print(f"error: {reason}", file=sys.stderr)
-        return 1
-    try:
-        with ExitStack() as hosts:
-            start = over_ssh if options.ssh else on_one_host
-            commits = ["", options.beside] if options.beside else [""]
-            stacks = [hosts.enter_context(start(options.suite, commit)) for commit in commits]
-            for size in sorted(options.sizes):
-                print(table(size, *measure(stacks, size, options.repeat)), end="\n\n", flush=True)
-    except CommandFailed as failure:
-        print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
-        return 1
+    with shared.measuring(), shared.sites(options) as sites:
+        stacks = [*map(Stack, sites)]
+        for size in sorted(options.sizes):
+            print(table(size, *measure(stacks, size, options.repeat)), end="\n\n", flush=True)
     print(f"on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")
     return 0
 
 
 @dataclass
 class Stack:
-    """The environment `name` on `host`, whose commands `user` runs in the `clone` on `controller`."""
+    """A site whose inventory has `size` further users."""
 
-    host: Host
-    controller: Host
-    clone: str = CLONE
-    name: str = "local"
-    user: str = "root"
+    site: shared.Site
     size: int = 0
 
     def declare(self, size: int) -> None:
@@ -77,34 +52,16 @@ class Stack:
             "stack_vhosts": [{"name": name} for name in names],
             "stack_users": [{"name": name, "permissions": [{"vhost": name, **rights}]} for name in names],
         }
-        self.controller.write(f"{self.clone}/inventory/group_vars/{self.name}.yml", json.dumps(variables))
+        self.site.controller.write(self.site.variables, json.dumps(variables))
 
     def seconds(self, job: str) -> float:
+        site = self.site
         if job == BY_HAND:
-            took = self.host.run(["sh", "-ec", RABBITMQCTL], env=ENVIRONMENT).seconds
-            self.host.run("rabbitmqctl delete_user hand && rabbitmqctl delete_vhost hand", env=ENVIRONMENT)
+            took = site.host.run(["sh", "-ec", RABBITMQCTL], env=ENVIRONMENT).seconds
+            site.host.run("rabbitmqctl delete_user hand && rabbitmqctl delete_vhost hand", env=ENVIRONMENT)
             return took
-        by_hand = [".venv/bin/ansible-playbook", "-i", f"inventory/{self.name}.yml", "playbooks/site.yml"]
-        words = by_hand if job == "site.yml" else ["./inv", *job.split(), "--env", self.name]
-        variables = {**ENVIRONMENT, **({} if self.user == "root" else {"HOME": ssh.HOME})}
-        return self.controller.run(
-            words, cwd=self.clone, user=self.user, env=variables, seconds=DEADLINE
-        ).seconds
-
-
-@contextmanager
-def on_one_host(suite: Suite, commit: str) -> Iterator[Stack]:
-    with Checkout.fresh("bench", suite) as checkout:
-        earlier.check_out(commit, checkout.host, CLONE)
-        yield Stack(checkout.host, checkout.host)
-
-
-@contextmanager
-def over_ssh(suite: Suite, commit: str) -> Iterator[Stack]:
-    with ssh.site(suite, ["web1"], label="bench") as site:
-        earlier.check_out(commit, site.controller, ssh.CLONE, ssh.USER)
-        site.write("inventory/bench.yml", ssh.everything(["web1"], "ops", "bench"))
-        yield Stack(site.targets["web1"], site.controller, ssh.CLONE, "bench", ssh.USER)
+        by_hand = [".venv/bin/ansible-playbook", "-i", f"inventory/{site.name}.yml", "playbooks/site.yml"]
+        return (site.run(by_hand) if job == "site.yml" else site.inv(*job.split())).seconds
 
 
 def measure(stacks: Sequence[Stack], size: int, repeat: int) -> list[Seconds]:

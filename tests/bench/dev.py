@@ -10,9 +10,9 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from tests.bench import shared
 from tests.support.checkout import CLONE, Checkout
-from tests.support.docker import CommandFailed
-from tests.support.images import SUITES, why_not_built
+from tests.support.images import SUITES
 
 LOCAL, PROJECT = f"{CLONE}/inventory/group_vars/local.yml", "/srv/shop"
 RATIO, DEADLINE = 1.2, 600
@@ -43,11 +43,8 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--repeat", type=int, default=3, help="saves in each of two turns, and starts")
     parser.add_argument("--only", choices=("starts", "saves"), help="measure only these")
     options = parser.parse_args(arguments)
-    if reason := why_not_built():
-        print(f"error: {reason}", file=sys.stderr)
-        return 1
     tables = []
-    try:
+    with shared.measuring():
         if options.only != "saves":
             with Checkout.fresh("bench", options.suite) as checkout:
                 seconds = measure_starts(checkout, options.repeat)
@@ -56,9 +53,6 @@ def main(arguments: Sequence[str]) -> int:
             with Checkout.fresh("bench", options.suite) as checkout:
                 seconds = measure(checkout, options.repeat)
             tables.append(table("from a save to its first result", seconds, f"a ratio of at most {RATIO:g}"))
-    except CommandFailed as failure:
-        print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
-        return 1
     print("\n\n".join(tables))
     print(f"on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")
     return 0

@@ -2,16 +2,11 @@
 
 from __future__ import annotations
 
-import argparse
 import subprocess
 import tempfile
 
 from tests.support.checkout import COMMIT, REPOSITORY
 from tests.support.hosts import Host
-
-
-def add_option(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--beside", metavar="COMMIT", default="", help="also measure this commit, by turns")
 
 
 def check_out(commit: str, host: Host, clone: str, user: str = "root") -> None:

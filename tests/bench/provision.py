@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import json
 import os
 import statistics
@@ -15,13 +14,12 @@ from pathlib import Path
 
 import docker
 
-from tests.bench import earlier
+from tests.bench import earlier, shared
 from tests.bench.counts import Counter
 from tests.support import ssh
 from tests.support.checkout import CLONE, Checkout
-from tests.support.docker import CommandFailed, Result
+from tests.support.docker import Result
 from tests.support.hosts import Host
-from tests.support.images import SUITES, why_not_built
 from tests.support.systems import Suite
 
 SCRIPT = "tests/bench/provision.sh"
@@ -41,23 +39,11 @@ Seconds = dict[str, list[tuple[float, float]]]
 
 
 def main(arguments: Sequence[str]) -> int:
-    parser = argparse.ArgumentParser(prog="./inv bench provision", description=__doc__)
-    parser.add_argument("--suite", choices=SUITES, default="trixie")
-    parser.add_argument("--repeat", type=int, default=3)
-    parser.add_argument(
-        "--ssh", action="store_true", help="also run `up` from another host, over ssh with sudo"
-    )
+    parser = shared.parser("provision", __doc__, 3, "also run `up` from another host, over ssh with sudo")
     parser.add_argument("--json", type=Path, help="write the figures there too")
-    earlier.add_option(parser)
     options = parser.parse_args(arguments)
-    if reason := why_not_built():
-        print(f"error: {reason}", file=sys.stderr)
-        return 1
-    try:
+    with shared.measuring():
         seconds, starts = measure(options.suite, options.repeat, options.beside, over_ssh=options.ssh)
-    except CommandFailed as failure:
-        print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
-        return 1
     figures = summarise(seconds) | {
         "suite": options.suite,
         "cores": os.cpu_count(),

@@ -9,10 +9,10 @@ import sys
 from collections.abc import Sequence
 from functools import partial
 
+from tests.bench import shared
 from tests.bench.provision import timed
 from tests.support import ssh
-from tests.support.docker import CommandFailed
-from tests.support.images import SUITES, why_not_built
+from tests.support.images import SUITES
 
 ENV, CENTRE = "scale", "centre"
 SOURCE = f"{ssh.CLONE}/shop"
@@ -25,20 +25,15 @@ def main(arguments: Sequence[str]) -> int:
     parser.add_argument("--suite", choices=SUITES, default="trixie")
     parser.add_argument("--workers", type=int, default=19, help="worker hosts beside the one with everything")
     options = parser.parse_args(arguments)
-    if reason := why_not_built() or ("`--workers` must be 2 or more" if options.workers < 2 else ""):
-        print(f"error: {reason}", file=sys.stderr)
-        return 1
+    if options.workers < 2:
+        sys.exit("error: `--workers` must be 2 or more")
     names = [f"w{number}" for number in range(options.workers)]
-    try:
-        with ssh.site(options.suite, [CENTRE, *names], label="scale") as site:
-            site.run(["cp", "-r", "roles/celery_app/files/sample", SOURCE])
-            decisions = {"stack_bind": "0.0.0.0", "stack_tls": "off", "stack_app_source": SOURCE}
-            site.write(f"inventory/group_vars/{ENV}.yml", json.dumps(decisions))
-            first, few = up(site, names[:1]), measure(site, 2)
-            added, many = up(site, names), measure(site, len(names) + 1)
-    except CommandFailed as failure:
-        print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
-        return 1
+    with shared.measuring(), ssh.site(options.suite, [CENTRE, *names], label="scale") as site:
+        site.run(["cp", "-r", "roles/celery_app/files/sample", SOURCE])
+        decisions = {"stack_bind": "0.0.0.0", "stack_tls": "off", "stack_app_source": SOURCE}
+        site.write(f"inventory/group_vars/{ENV}.yml", json.dumps(decisions))
+        first, few = up(site, names[:1]), measure(site, 2)
+        added, many = up(site, names), measure(site, len(names) + 1)
     print(table(few, many, len(names) + 1))
     print(f"up of 2 hosts {first:.1f} s, of {len(names) - 1} further worker hosts at once {added:.1f} s")
     print(f"on {options.suite}, {os.cpu_count()} cores, load {os.getloadavg()[0]:.1f}")

@@ -14,12 +14,11 @@ from pathlib import Path
 
 import yaml
 
-from tests.bench import records
+from tests.bench import records, shared
 from tests.support import application
 from tests.support.checkout import CLONE, Checkout
-from tests.support.docker import CommandFailed
 from tests.support.hosts import Host
-from tests.support.images import SUITES, why_not_built
+from tests.support.images import SUITES
 from tests.support.service import HostService
 from tests.support.wait import wait_until
 
@@ -197,11 +196,8 @@ def main(arguments: Sequence[str]) -> int:
     options = parser.parse_args(arguments)
     contest = Contest.of_defaults() if options.defaults else Contest.with_plain(options.broker)
     contest = Contest.of_outcomes() if options.outcomes else contest
-    if reason := why_not_built():
-        print(f"error: {reason}", file=sys.stderr)
-        return 1
     try:
-        with Checkout.fresh("bench", options.suite) as checkout:
+        with shared.measuring(), Checkout.fresh("bench", options.suite) as checkout:
             set_up(checkout, options.broker, contest, options.task_ms)
             rates = measure(checkout.host, contest, options.repeat, options.tasks)
             # Each round has waited for all results. Flower and the outcomes may be some seconds behind.
@@ -210,9 +206,6 @@ def main(arguments: Sequence[str]) -> int:
             wait_until(
                 partial(records.assert_all_arrived, checkout, apps, "add", sent), 60, "all is recorded"
             )
-    except CommandFailed as failure:
-        print(f"error: a measured command failed\n\n{failure}", file=sys.stderr)
-        return 1
     except AssertionError as failure:
         print(f"error: {failure}", file=sys.stderr)
         return 1
