@@ -63,8 +63,9 @@ def wrapped(line: str, width: int, further: str | None = None) -> list[str]:
     if further is None:
         text = line.lstrip(" ")
         further = line.removesuffix(text) + (f"{MARK} " if text.startswith(MARK) else "  ")
-    parts = WORD.findall(line)[:1]
-    for word in WORD.findall(line)[1:]:
+    words = WORD.findall(line)
+    parts = words[:1]
+    for word in words[1:]:
         if columns(parts[-1] + word) > width and parts[-1].strip() != MARK:
             parts.append(further + word.lstrip(" "))
         else:

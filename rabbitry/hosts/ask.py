@@ -69,17 +69,16 @@ def all_hosts(
     def ask(connection: Connection) -> Any:
         arguments = {}
         if collector.startswith("evidence."):
-            facts = connection.facts(logs=collector == "evidence.collect")
-            host = connection.host.name
-            question: dict[str, object] = {
+            arguments["question"] = {
                 "stack": document,
                 "secrets": passwords,
-                "host": host,
-                "docker": facts,
+                "host": connection.host.name,
+                "docker": connection.facts(logs=collector == "evidence.collect"),
+                "chosen": chosen,
+                "starting": starting,
+                "pages": pages if connection.host.is_local else {},
+                "tries_tools": tries_tools,
             }
-            here = pages if connection.host.is_local else {}
-            question |= {"chosen": chosen, "starting": starting, "pages": here, "tries_tools": tries_tools}
-            arguments["question"] = question
         return connection.call(Call(*COLLECTORS[collector], arguments), seconds)
 
     connections = connect.to_all(environment, stack)
