@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from http.client import HTTPException
 from typing import Any
 from urllib.parse import quote
 
@@ -84,7 +85,7 @@ def listening(clients: Clients) -> int | None:
             return max(len(connection.default_channel.get_table(exchange)), len(stack.app.workers)) or None
     if stack.endpoints.management:
         # A broker whose API does not answer may still pass the question on.
-        with suppress(OSError, Refused):
+        with suppress(OSError, HTTPException, Refused, ValueError):
             path = f"exchanges/{stack.app.path}/{quote(exchange, safe='')}/bindings/source"
             return len(clients.management(path)) or None
     return None

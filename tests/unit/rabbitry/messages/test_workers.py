@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from contextlib import nullcontext
+from http.client import BadStatusLine
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -70,6 +72,7 @@ def refuse(path: str) -> None:
         ({"exchanges/app/celery.pidbox/bindings/source": [{}, {}, {}]}.get, 3),
         (lambda _: [], None),
         (refuse, None),
+        (Mock(side_effect=BadStatusLine("AMQP")), None),
     ],
 )
 def test_a_question_ends_when_all_workers_that_listen_have_answered(bindings: Any, limit: int | None) -> None:
