@@ -49,6 +49,10 @@ class StackError(HintedError):
         error._first, error.ending = first, ending
         return error
 
+    def with_faults(self, faults: Iterable[Fault]) -> StackError:
+        """This error with other `faults`: its exit code and its last lines stay."""
+        return StackError.of(faults, self.exit_code, self.ending)
+
     @property
     def faults(self) -> tuple[Fault, ...]:
         """All faults, the error's own message first."""

@@ -30,7 +30,7 @@ def explained() -> Iterator[None]:
         ]
         if tuple(faults) == error.faults:
             raise
-        raise StackError.of(dict.fromkeys(faults), error.exit_code) from error
+        raise error.with_faults(dict.fromkeys(faults)) from error
 
 
 def _fault() -> Fault:

@@ -88,7 +88,7 @@ def explain_refusals(environment: Environment) -> Iterator[None]:
         fault = refusal(stack, text, "up") if stack else None
         if not fault:
             raise
-        raise StackError.of([*error.faults, fault], error.exit_code) from error
+        raise error.with_faults([*error.faults, fault]) from error
 
 
 def offer(environment: Environment, reason: str) -> bool:

@@ -160,8 +160,9 @@ def _with_way_out(
         return error
     typed = re.sub(r" --without[ =](?:'[^']*'|\S+)", "", programs.typed_command())
     hint = f"{typed} --without {','.join([*names, *lost])}"
-    faults = [replace(fault, hint=hint) if absent.host_of(fault) in lost else fault for fault in error.faults]
-    return StackError.of(faults, error.exit_code)
+    return error.with_faults(
+        replace(fault, hint=hint) if absent.host_of(fault) in lost else fault for fault in error.faults
+    )
 
 
 def _can_do_without(stack: Stack, names: Sequence[str]) -> bool:

@@ -73,7 +73,7 @@ def deploy(
             if error.exit_code == playbooks.INTERRUPTED:
                 # To roll back would wait for the same tasks that the user did not want to wait for.
                 if releases.has_temporary_worker(environment, stack):
-                    raise StackError.of([UNFINISHED, *progress.faults], error.exit_code) from error
+                    raise error.with_faults([UNFINISHED, *progress.faults]) from error
                 report.note("interrupted: hosts that already have the new release are being rolled back")
             faults = attempt.go_back(WayBack(environment, stack, attempt.run, progress), error.faults)
             forget_calls_for_deploy()

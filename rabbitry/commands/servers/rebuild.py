@@ -117,7 +117,7 @@ def rebuild(
             prove(environment, Stack.load(environment.stack), progress)
         except StackError as error:
             left = Fault(f"the rebuild of {begun.stamp} is not finished", "./inv rebuild")
-            raise StackError.of([*error.faults, left], error.exit_code) from error
+            raise error.with_faults([*error.faults, left]) from error
     note.unlink(missing_ok=True)
     # It has done all that `up` does.
     last_up.forget(environment)
@@ -215,7 +215,7 @@ def _restart_after_failure(
             playbooks.run("start", environment, listen=progress.hear)
         except StackError as more:
             faults.append(Fault(f"not everything could be started again: {more.message}", "./inv up"))
-    return StackError.of(faults, error.exit_code)
+    return error.with_faults(faults)
 
 
 def _tell(stack: Stack, begun: InterruptedRebuild) -> None:

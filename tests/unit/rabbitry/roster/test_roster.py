@@ -196,8 +196,9 @@ def test_the_hint_of_a_refusal_leaves_the_host_out_if_the_stack_bears_that(
     monkeypatch.setattr(sys, "argv", ["inv", *words.split()])
     environment, without = hosts.new_command(), words.partition("--without ")[2]
     with pytest.raises(StackError) as caught, around(environment, invocation(words.split()[0]), without):
-        raise StackError.of([lose(environment, name) for name in lost])
+        raise StackError.of([lose(environment, name) for name in lost], 3, ["release 1 runs on h3"])
     assert caught.value.hint == hint
+    assert (caught.value.exit_code, caught.value.ending) == (3, ["release 1 runs on h3"])
 
 
 def test_a_host_without_the_application_stops_no_deployment_and_misses_nothing(hosts, capsys):
