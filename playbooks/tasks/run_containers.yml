@@ -1,54 +1,21 @@
-# Runs the stack in containers on this machine.
-- name: Write the files for containers
-  ansible.builtin.include_tasks: container_files.yml
-
-- name: Import the applications and start the servers
-  ansible.builtin.include_tasks: servers_in_containers.yml
-  vars: {containers_before_servers: true}
-
-- name: Import the applications that need the servers
-  ansible.builtin.include_tasks: servers_in_containers.yml
-  vars: {containers_before_servers: false}
-  when: ansible_facts.rabbitry_needs_servers | default(false)
-
-# If a command fails, the running containers are not changed.
-- name: Run the release commands of new images
-  rabbitry.stack.container_commands:
-    file: "{{ rabbitry_plan.containers.compose_file }}"
-    env_file: "{{ rabbitry_plan.containers.directory }}/.env"
-    project: "{{ wiring_project }}"
-    releases: "{{ contents_written.releases }}"
-    record: "{{ rabbitry_plan.containers.directory }}/released.json"
-    facts: {directory: "{{ stack_state_dir }}", apps: "{{ rabbitry_plan.apps }}"}
-
-- name: Update the plan with the applications' settings
-  ansible.builtin.include_tasks: keep_plan.yml
-  when: rabbitry_refit.settings | default(false)
-
-- name: Start all containers
+# Runs the stack in containers on this machine. If a step fails, they get their earlier files and images back.
+- name: Save the files that the containers run with
   rabbitry.stack.containers:
     file: "{{ rabbitry_plan.containers.compose_file }}"
     env_file: "{{ rabbitry_plan.containers.directory }}/.env"
     project: "{{ wiring_project }}"
+    state: saved
 
-- name: Take back the access that is no longer declared
-  ansible.builtin.include_role:
-    name: rabbitry.stack.rabbitmq
-    tasks_from: revoke_access
-    rolespec_validate: false
-
-# This removes the former password, which no service uses any more.
-- name: Apply the settings of Redis
-  ansible.builtin.include_role:
-    name: rabbitry.stack.redis
-    tasks_from: settings
-    rolespec_validate: false
-
-# The next run needs them: when it changes a password, Redis accepts both until all services have the new one.
-- name: Remember the passwords of the services
-  rabbitry.stack.document:
-    directory: "{{ stack_state_dir }}"
-    documents:
-      in-use.json: "{{ rabbitry_plan.accounts.in_use }}"
-  changed_when: false
-  when: not ansible_check_mode
+- name: Change the containers, or go back
+  block:
+    - name: Change the containers
+      ansible.builtin.import_tasks: change_containers.yml
+  always:
+    # Once all containers have started, no files are saved any more, and this does nothing.
+    - name: Go back to the saved files
+      rabbitry.stack.containers:
+        file: "{{ rabbitry_plan.containers.compose_file }}"
+        env_file: "{{ rabbitry_plan.containers.directory }}/.env"
+        env_copy: "{{ rabbitry_plan.containers.dotenv }}"
+        project: "{{ wiring_project }}"
+        state: earlier

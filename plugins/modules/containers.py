@@ -21,6 +21,10 @@ options:
     description: Path of the file with the variables of O(file); needed for O(state=started).
     type: path
     default: ""
+  env_copy:
+    description: Path of a second copy of O(env_file), which O(state=earlier) writes too.
+    type: path
+    default: ""
   project:
     description: Name of the compose project.
     type: str
@@ -34,8 +38,10 @@ options:
     description:
       - V(started) starts the containers, V(stopped) stops them and keeps their data, V(absent) removes them
         with their data, networks and images.
+      - V(saved) copies the files that they run with, and V(earlier) runs them with that copy again. The copy
+        is deleted when all services have started.
     type: str
-    choices: [started, stopped, absent]
+    choices: [started, stopped, absent, saved, earlier]
     default: started
   paths:
     description: Files and directories that O(state=absent) removes too.
@@ -81,7 +87,7 @@ from typing import Any
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils.arguments.containers import ARGUMENTS
-from ..module_utils.containers import remove
+from ..module_utils.containers import put_back, remove
 from ..module_utils.containers.compose_project import Compose
 from ..module_utils.module import ansible_module
 
@@ -97,9 +103,14 @@ def run(module: AnsibleModule) -> dict[str, Any]:
         removed, kept = remove.remove(compose, params["paths"], check)
         report = {"removed": removed, "restored": [], "kept": kept, "data": data}
         return {"changed": bool(removed), "services": [], **report}
+    services = []
     if params["state"] == "stopped":
         services = remove.stop(compose, check)
-    else:
+    elif params["state"] == "saved" and not check:
+        put_back.save(compose)
+    elif params["state"] == "earlier" and not check:
+        services = put_back.go_back(compose, params["env_copy"], params["timeout"])
+    elif params["state"] == "started":
         names = params["names"]
         try:
             services = compose.differing(names) if check else compose.up(names, params["timeout"])
@@ -107,8 +118,10 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             # Compose builds an application's image that is missing.
             if not (names or check):
                 compose.forget_private_layers()
-        if services and not names and not check:
-            compose.forget_images()
+        if not (names or check):
+            put_back.forget(compose)
+            if services:
+                compose.forget_images()
     lines = "".join(f"{params['state']} {name}\n" for name in services)
     diff = {"before": "", "after": lines}
     return {"changed": bool(services), "services": services, "diff": diff, "notes": compose.notes}

@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterator
 
 import pytest
+import yaml
 from kombu import pools
 
 from rabbitry.smoke.probe_tasks import ProbeTasks
@@ -77,6 +78,29 @@ def test_what_was_changed_in_the_broker_is_found_and_declared_again(running: Con
     running.inv("up", seconds=UP)
     assert "Declare accounts and queues of RabbitMQ" in " ".join(running.changed())
     assert found(running) == []
+
+
+@pytest.mark.parametrize(
+    ("service", "mistake"),
+    [
+        ("redis-server", {"redis_settings": {"no-such-directive": "1"}}),
+        ("stack-worker-default", {"stack_workers": [{"name": "default", "arguments": ["--no-such-option"]}]}),
+    ],
+)
+def test_a_container_that_worked_runs_again_after_a_mistake(
+    running: Contained, service: str, mistake: dict[str, object]
+) -> None:
+    decisions = running.inventory.parent / "group_vars" / running.inventory.name
+    right = decisions.read_text()
+    decisions.write_text(right + yaml.safe_dump(mistake))
+    said = running.inv("up", seconds=UP, check=False)
+    decisions.write_text(right)
+    print(said.text)
+    assert said.rc == 1 and f"the container of {service}" in said.err and "run again with" in said.err
+    assert {one["State"]["Health"]["Status"] for one in running.containers().values()} == {"healthy"}
+    pools.reset()
+    post = ProbeTasks(running.clients())
+    assert post.answer(post.send("sleep", 0.0, queue="default"), seconds=30) == 0.0
 
 
 def test_compose_alone_stops_and_starts_it(running: Contained) -> None:
