@@ -16,7 +16,7 @@ __rabbitmq_trees:
   - path: "{{ __rabbitmq_log_dir }}"
     user: "{{ __rabbitmq_user }}"
     directory_mode: "0755"
-    file_mode: "0644"
+    file_mode: "0755"
   - path: "{{ __rabbitmq_config_dir }}"
     user: "{{ __rabbitmq_user }}"
     directory_mode: "0755"

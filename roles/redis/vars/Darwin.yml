@@ -16,7 +16,7 @@ __redis_trees:
   - path: "{{ __redis_data_dir }}"
     user: "{{ __redis_user }}"
     directory_mode: "0755"
-    file_mode: "0644"
+    file_mode: "0755"
     rules:
       - {name: ., directory_mode: "0750"}
 __redis_links:
