@@ -43,7 +43,9 @@ from ..plugin_utils.preflight.deploy_record import Recorder
 from ..plugin_utils.preflight.facts import host_facts
 from ..plugin_utils.preflight.host import judge_disks
 from ..plugin_utils.preflight.managed import managed_logins
+from ..plugin_utils.preflight.no_longer_declared import services_to_remove
 from ..plugin_utils.preflight.probed_host import ProbedHost, unused_roles
+from ..plugin_utils.preflight.roles import WORKER
 from ..plugin_utils.run_record import DeployRecord, HostRecord
 from ..plugin_utils.source.application import Application, sources
 from ..plugin_utils.stack import brokers as broker_kinds
@@ -132,7 +134,11 @@ class ActionModule(ModuleRunner):
             return {**result, **refusal(faults)}
         numbers.save(inventory.state, inventory.planned.numbered.records)
         work |= {"kept": releases.kept, "replaced": releases.replaced}
-        remarks = [*releases.remarks, *coming_removal([] if deploys else work["departed"], target.host)]
+        single = services_to_remove(facts["ours"], host.apps) if WORKER in work["roles"] else []
+        remarks = [
+            *releases.remarks,
+            *([] if deploys else coming_removal(work["departed"], target.host, single)),
+        ]
         for line in remarks:
             Display().display(f"{target.host}: {line}")
         if not engine and not self._task.check_mode and inventory.state.is_dir():

@@ -107,6 +107,7 @@ changes:
   elements: str
   returned: always
 undeclared: {description: Undeclared objects of the broker., type: list, elements: str, returned: always}
+remarks: {description: Access that a later step deletes., type: list, elements: str, returned: success}
 has_undeclared_access: {description: Whether a user or right is undeclared., type: bool, returned: success}
 kept:
   description: Undeclared objects that O(prune) did not delete, with the reason.
@@ -292,10 +293,13 @@ def outcome(
     """Build the module's result, for check mode and real runs alike: the changes with their diff, and the
     objects that RabbitMQ has (`exported`) although they are not declared.
     """
-    changes = pruning.changes + changes
-    ours = [*pruning.changes, *former_grants(module, ledger, exported)]
-    spare = surplus(module.params["definitions"], exported)
+    params, changes = module.params, pruning.changes + changes
+    former = former_grants(module, ledger, exported)
+    ours, spare = [*pruning.changes, *former], surplus(params["definitions"], exported)
+    due = grants.due(former, definitions.names(params["definitions"]), grants.logins(params["left_alone"]))
+    later = some(str(change) for change in due if change not in changes)
     return {
+        "remarks": [f"the inventory no longer has the {later}, so this run deletes that"] if later else [],
         "changed": bool(changes or other_changes),
         "changes": other_changes + [str(change) for change in changes],
         "undeclared": [str(change) for change in spare if change not in ours],

@@ -74,9 +74,11 @@ def removal(owner: str, names: Sequence[str], check: bool = False) -> list[str]:
     return [f"{_whose(owner)} on {socket.gethostname()}: {verb} {', '.join(names)}"] if names else []
 
 
-def coming_removal(owners: Sequence[str], host: str) -> list[str]:
-    """The sentences that announce the removal of the ledgers `owners`, one for each application."""
-    parts: dict[str, list[str]] = {}
+def coming_removal(owners: Sequence[str], host: str, services: Sequence[str] = ()) -> list[str]:
+    """The sentences that announce the removal of the ledgers `owners`, one for each application, and of
+    single `services`.
+    """
+    parts = {"the services": list(services)} if services else {}
     for owner in owners:
         parts.setdefault(_whose(owner), []).append(PARTS.get(role := owner.partition("-")[0], role))
     return [

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
 from pathlib import Path
 
+from ...module_utils.host.layout import TEMPORARY
 from ...module_utils.stack import projects
 from ...module_utils.stack.groups import APPLICATION, APPLICATION_GROUPS, PROGRAMS
 from ..schema.app_types import App
+from ..stack.apps import app_services
+from ..stack.celery_programs import processes
 
 # {role of an application's part: groups whose hosts have it}; the roles' names begin those of their ledgers.
 PARTS = {APPLICATION: APPLICATION_GROUPS, **PROGRAMS}
@@ -74,3 +77,25 @@ def ledgers_to_remove(
     }
     parts = [owner for owner in owners if owner.partition("-")[0] in PARTS and owner not in declared]
     return sorted([*redis, *unwanted, *parts])
+
+
+def services_to_remove(ours: Collection[str], apps: Sequence[App]) -> list[str]:
+    """Return the workers and programs among the host's services and ledgers `ours` that belong to one of
+    `apps`, and that it no longer declares.
+    """
+    declared = {*app_services(apps, "worker")}
+    declared |= {
+        one.service for app in apps for each in app["programs"] for one in processes(each, app["name"])
+    }
+    # The name of an application may begin with that of another, so the longest one counts.
+    names = sorted((one.partition("-")[2] for one in ours if one.partition("-")[0] == APPLICATION), key=len)
+    owners = {
+        service: name
+        for name in names
+        for kind in ("worker", "program")
+        for service in ours
+        if service.startswith(f"stack-{kind}-{name}-" if name else f"stack-{kind}-")
+    }
+    known = {app["name"] for app in apps if not app.get("servers_only")}
+    left = (service for service, name in owners.items() if name in known and service not in declared)
+    return sorted(service for service in left if not service.endswith(TEMPORARY))

@@ -80,6 +80,20 @@ def test_what_is_no_longer_declared_is_taken_back_with_its_connections(tmp_path,
     assert Ledger("rabbitmq", tmp_path).find("definitions", "rabbitmq")["former"] == {}
 
 
+def test_access_is_named_before_the_later_step_deletes_it(tmp_path):
+    before, ledger = declared(user("analyst", "reports")), Ledger("rabbitmq", tmp_path)
+    exported = document(before)
+    definitions.record(SimpleNamespace(params=params_of(before, tmp_path)), ledger, exported, [])
+
+    def remarks(now):
+        module = SimpleNamespace(params=params_of(now, tmp_path))
+        pruning, _ = definitions.deletions(Api(exported), module, ledger, exported)
+        return definitions.outcome(module, ledger, exported, [], [], pruning)["remarks"]
+
+    assert remarks(before) == []
+    assert remarks(declared()) == ["the inventory no longer has the user `analyst`, so this run deletes that"]
+
+
 def test_a_forgotten_user_is_known_by_its_salt_and_what_others_made_stays(tmp_path, monkeypatch):
     now = declared(user("analyst", "reports"))
     exported = document(declared(user("analyst", "reports", "payroll"), user("old"), user("eve", "payroll")))

@@ -5,10 +5,12 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.host.layout import TEMPORARY
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.inventory.apps import needs_others
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.no_longer_declared import (
     in_turn,
     ledgers_to_remove,
+    services_to_remove,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import GROUPS
@@ -177,6 +179,16 @@ def test_what_nobody_declares_any_more_has_departed() -> None:
     assert ledgers_to_remove(ours, shop, GROUPS) == ["celery_app", "flower-blog"]
     assert ledgers_to_remove(ours, shop, ["brokers"]) == ["celery_app", "celery_worker-shop", "flower-blog"]
     assert ledgers_to_remove(["celery_app", "flower"], apps([], ONE), GROUPS) == []
+
+
+def test_only_a_declared_application_loses_single_workers_and_programs() -> None:
+    shop = {"name": "shop", "workers": [{"name": "a"}], "programs": [{"name": "web", "replicas": 2}]}
+    staying = ["stack-worker-shop-a", f"stack-worker-shop-a{TEMPORARY}", "stack-program-shop-web-2"]
+    others = ["celery_app", "stack-worker-default", "celery_app-shop-eu", "stack-worker-shop-eu-a"]
+    gone = ["stack-program-shop-web-3", "stack-worker-shop-b"]
+    ours = ["celery_app-shop", "stack-beat-shop", *staying, *others, *gone]
+    assert services_to_remove(ours, [shop]) == gone
+    assert services_to_remove(ours, [{**shop, "servers_only": True}]) == []
 
 
 def test_a_redis_that_was_one_of_several_leaves_with_its_group() -> None:
