@@ -11,7 +11,6 @@ from typing import Generic, TypeVar
 from rabbitry.ansible.ssh_login import LOGINS_AT_ONCE, Refused
 from rabbitry.connections import ssh
 from rabbitry.connections.connection import Address, Connection
-from rabbitry.connections.container import Container
 from rabbitry.connections.local import Local
 from rabbitry.connections.ssh import Ssh
 from rabbitry.errors import Fault, StackError
@@ -24,8 +23,12 @@ T = TypeVar("T")
 
 def to(environment: Environment, stack: Stack, host: Host) -> Connection:
     """The connection to a host. Nothing is started before one of its methods is called."""
-    kind = Container if stack.runs_on == COMPOSE else Local if host.is_local else Ssh
-    return kind(environment, stack, host)
+    if stack.runs_on == COMPOSE:
+        # Importing this takes a sixth of the time of a short command.
+        from rabbitry.connections.container import Container
+
+        return Container(environment, stack, host)
+    return (Local if host.is_local else Ssh)(environment, stack, host)
 
 
 def to_all(environment: Environment, stack: Stack, hosts: Sequence[Host] | None = None) -> list[Connection]:

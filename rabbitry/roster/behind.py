@@ -6,19 +6,23 @@ import time
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from operator import methodcaller
+from typing import TYPE_CHECKING
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.origin import SHORT
 
 from rabbitry import report
 from rabbitry.connections import connect
 from rabbitry.errors import Fault
 from rabbitry.events import unprinted
-from rabbitry.hosts import releases
-from rabbitry.hosts.releases import SHORT, ReleaseHistory
 from rabbitry.roster.record import SECONDS, Missed, Roster
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import App, Stack
 from rabbitry.stack.traits import Change, declared
+
+# Every command imports this file, and few need to read releases.
+if TYPE_CHECKING:
+    from rabbitry.hosts.releases import ReleaseHistory
 
 HINT = "./inv up"
 
@@ -46,6 +50,8 @@ def warnings(roster: Roster, stack: Stack) -> Iterator[Fault]:
 
 def hosts_changed_by(stack: Stack, change: Change) -> list[str]:
     """Return the names of the hosts that a change is for."""
+    from rabbitry.hosts import releases
+
     if change == "releases":
         return releases.hosts(stack)
     return [host.name for host in stack.hosts if change != "brokers" or "brokers" in host.groups]
@@ -75,6 +81,8 @@ def caught_up(
     If it has changed everything (`is_whole`), a host that is still on a release which the others have rolled
     back is rolled back too.
     """
+    from rabbitry.hosts import releases
+
     missed = {host: {declared(verb).changes for verb in roster.behind[host].verbs} for host in hosts}
     done = [host for host in hosts if is_whole or missed[host] <= {"releases"}]
     faults: dict[str, Fault] = {}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import subprocess
 import sys
 from collections.abc import Callable, Iterable, Mapping
 from graphlib import CycleError, TopologicalSorter
@@ -297,3 +298,14 @@ def test_what_unit_tests_share_has_one_home() -> None:
         if is_of_tests(path.stem) == path.is_relative_to(FOR_UNIT_TESTS)
     ]
     assert misplaced == [], f"fakes and builders belong in {FOR_UNIT_TESTS}, and tests outside of it"
+
+
+def test_a_short_command_imports_nothing_about_containers_or_releases() -> None:
+    entrance = "import sys, rabbitry.hosts.guard, rabbitry.projects.from_hosts, rabbitry.roster.around"
+    environment = {"PYTHONPATH": f"{ROOT}:{ROOT / '.ansible/collections'}"}
+    program = [sys.executable, "-c", f"{entrance}; print(*sys.modules)"]
+    loaded = subprocess.run(
+        program, env=environment, capture_output=True, text=True, check=True
+    ).stdout.split()
+    assert "rabbitry.connections.connect" in loaded
+    assert not {"rabbitry.connections.container", "rabbitry.hosts.releases"} & {*loaded}
