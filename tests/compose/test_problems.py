@@ -103,6 +103,19 @@ def test_a_container_that_worked_runs_again_after_a_mistake(
     assert post.answer(post.send("sleep", 0.0, queue="default"), seconds=30) == 0.0
 
 
+def test_a_worker_is_replaced_during_a_long_task_and_the_new_one_takes_tasks(running: Contained) -> None:
+    decisions = running.inventory.parent / "group_vars" / running.inventory.name
+    right = decisions.read_text()
+    pools.reset()
+    post = ProbeTasks(running.clients())
+    letter = post.send("sleep", 40.0, queue="default")
+    decisions.write_text(right + yaml.safe_dump({"stack_workers": [{"name": "default", "concurrency": 3}]}))
+    said = running.inv("up", seconds=UP, check=False)
+    decisions.write_text(right)
+    assert said.rc == 0 and "queues carried a task" in said.text, said.text
+    assert post.answer(letter, seconds=UP) == 40.0
+
+
 def test_compose_alone_stops_and_starts_it(running: Contained) -> None:
     env = running.environment.state / "compose/.env"
     words = ["compose", "--env-file", str(env), "--file", str(ROOT / "compose/compose.yaml")]

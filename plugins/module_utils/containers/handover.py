@@ -9,7 +9,7 @@ from pathlib import Path
 
 from ..host.layout import TEMPORARY
 from ..releases.drain import Drain, Process
-from ..releases.worker_check import Application, Remote, is_worker, option_value
+from ..releases.worker_check import Application, Remote, is_worker, option_value, temporary_node
 from ..services.description import Service
 from .docker_cli import SERVICE, container, run
 
@@ -63,5 +63,10 @@ def _start_temporary(name: str) -> None:
     file, env_file = (
         labels[f"com.docker.compose.project.{key}"] for key in ("config_files", "environment_file")
     )
-    options = ["--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}", labels[SERVICE]]
-    run(["docker", "compose", "--env-file", env_file, "--file", file, "run", *options], failing=True)
+    compose, service = ["docker", "compose", "--env-file", env_file, "--file", file], labels[SERVICE]
+    declared = json.loads(run([*compose, "config", "--format=json", service]))["services"][service]
+    words = [word.replace("$$", "$") for word in declared["command"]]
+    node = words.index("-n") + 1
+    words[node] = temporary_node(words[node])
+    options = ["--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}"]
+    run([*compose, "run", *options, service, *words], failing=True)

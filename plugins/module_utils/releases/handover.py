@@ -18,7 +18,7 @@ from ..services.control import Control, State, alive
 from ..services.converge import Converge
 from ..services.description import Service
 from .drain import LONG, Drain, Killed, Process
-from .worker_check import Remote, option_value
+from .worker_check import Remote, option_value, temporary_node
 
 # Seconds after its start within which a worker has taken no task yet.
 STARTING = 0.5
@@ -30,7 +30,7 @@ def temporary_of(service: Service) -> Service:
     """
     name = service.name + TEMPORARY
     node = option_value(service, "-n")
-    own = {node: f"{TEMPORARY}@".join(node.split("@", 1)) if "@" in node else node + TEMPORARY}
+    own = {node: temporary_node(node)}
     own[service.ready.file] = service.ready.file.replace(f"/{service.name}/", f"/{name}/")
     return replace(
         service,

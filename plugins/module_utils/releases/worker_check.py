@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from ..host import programs
+from ..host.layout import TEMPORARY
 from ..in_application import worker
 from ..outcomes import record, unfinished
 from ..outcomes.overdue import overdue_after
@@ -41,6 +42,11 @@ def option_value(service: Service, option: str) -> str:
     """The value of an option in a service's command; "" without that option."""
     words = service.command
     return words[words.index(option) + 1] if option in words[:-1] else ""
+
+
+def temporary_node(node: str) -> str:
+    """The node name of the temporary worker for `node`. With the same name, both would obey each command."""
+    return node.replace("@", f"{TEMPORARY}@", 1) if "@" in node else node + TEMPORARY
 
 
 def is_worker(service: Service) -> bool:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import json
+
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import compose_project, handover
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
@@ -38,3 +40,17 @@ def test_only_outdated_workers_finish_and_their_temporary_ones_go_last(
     )
     Compose("compose.yaml", str(tmp_path / ".env"), "rabbitry-local").up(names, 60)
     assert steps == expected
+
+
+def test_a_temporary_container_has_a_node_name_of_its_own(monkeypatch):
+    labels = {f"com.docker.compose.project.{key}": key for key in ("config_files", "environment_file")}
+    command = ["celery", "worker", "-n", "default@%h", "--logfile=$$HOME"]
+    answers = [
+        json.dumps(labels | {SERVICE: WORKER}),
+        json.dumps({"services": {WORKER: {"command": command}}}),
+        "",
+    ]
+    calls = []
+    monkeypatch.setattr(handover, "run", lambda argv, **_: calls.append(argv) or answers.pop(0))
+    handover._start_temporary(f"{WORKER}-1")
+    assert calls[-1][-6:] == [WORKER, "celery", "worker", "-n", "default.temporary@%h", "--logfile=$HOME"]
