@@ -15,8 +15,8 @@ from urllib.parse import quote
 
 from rabbitry.errors import StackError
 from rabbitry.injected.rabbitry_records import Records
-from rabbitry.servers import app_serializer, sentinels
-from rabbitry.servers.check_result import Alarm
+from rabbitry.servers import app_serializer
+from rabbitry.servers.check_result import Alarm, Broken
 from rabbitry.servers.http import ANSWER_TIMEOUT, Refused, Response, get
 from rabbitry.stack.model import TRANSPORT_OPTIONS, Account, Endpoint, Stack
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     import redis
     from celery import Celery
 
-CONNECT_TIMEOUT = 2.0
+CONNECT_TIMEOUT, SENTINEL_TIMEOUT = 2.0, 1.0
 # Seconds for a connection, a message and its confirm, of which a busy machine needs several.
 PUBLISH_TIMEOUT = 15.0
 # Seconds after which a client of Redis puts tasks back that workers hold: ours never does.
@@ -113,16 +113,25 @@ class Clients:
 
     @cached_property
     def _redis_name(self) -> str:
-        """The name of the Redis endpoint that accepts writes; with replication the sentinels are asked."""
+        """The name of the Redis endpoint that accepts writes. With replication the first sentinel that
+        answers names it; Broken when none does.
+        """
         replication = self.stack.replication
         if replication is None:
             return "redis"
-        names = [f"sentinel/{sentinel.on}" for sentinel in replication.sentinels]
-        password = self.password(self.stack.accounts["redis"])
-        ways = [(self._address(name), self._redis_tls(name)) for name in names]
-        master = sentinels.master_of(replication.master, ways, password)
-        node = next((node for node in replication.nodes if node.host == master), replication.nodes[0])
-        return f"redis/{node.on}"
+        from redis import RedisError
+
+        first_error = ""
+        for sentinel in replication.sentinels:
+            try:
+                master = self.sentinel(sentinel.on)["ip"]
+            except RedisError as error:
+                first_error = first_error or f"{self._address(f'sentinel/{sentinel.on}')}: {error}"
+                continue
+            node = next((node for node in replication.nodes if node.host == master), replication.nodes[0])
+            return f"redis/{node.on}"
+        cause = f"no sentinel names a master: {first_error}"
+        raise Broken(cause, service="redis-sentinel", hint="./inv doctor")
 
     @property
     def redis_endpoint(self) -> Endpoint:
@@ -141,13 +150,16 @@ class Clients:
         }
 
     def sentinel(self, host: str) -> dict[str, Any]:
-        """Return what the sentinel on `host` reports about Redis's master; raises redis.RedisError."""
+        """Facts on the master from the sentinel on `host`: ip, flags, num-slaves, quorum and more.
+
+        Raises redis.RedisError when it does not answer, refuses the password or knows no such master.
+        """
         replication = self.stack.replication
         if replication is None:
             raise ValueError("this stack has one Redis")
-        account = self.stack.accounts["redis"]
-        name, password = f"sentinel/{host}", self.password(account)
-        return sentinels.facts(self._address(name), replication.master, password, self._redis_tls(name))
+        timeouts = {"socket_connect_timeout": SENTINEL_TIMEOUT, "socket_timeout": SENTINEL_TIMEOUT}
+        with self._redis_at(f"sentinel/{host}", **timeouts) as client:
+            return dict(client.sentinel_master(replication.master))
 
     def queues(self) -> redis.Redis:
         """Return a client for the Redis database with the application's queues, where Redis is the broker."""
@@ -160,27 +172,30 @@ class Clients:
             return cast("redis.Redis", Records(self.stack.records))
         return self.redis(decode_responses=False)
 
-    def redis(self, **overrides: Any) -> redis.Redis:
-        """A client for the application's database in Redis; `overrides` are arguments of redis-py."""
+    def _redis_at(self, name: str, **overrides: Any) -> redis.Redis:
+        """A client for the endpoint `name`, which is a Redis or a sentinel."""
         import redis
         from redis.backoff import NoBackoff
         from redis.retry import Retry
 
-        endpoint, account = self.redis_endpoint, self.stack.accounts["redis"]
+        endpoint, account = self._address(name), self.stack.accounts["redis"]
         arguments: dict[str, Any] = {
             "host": endpoint.host,
             "port": endpoint.port,
-            "db": self.stack.app.db,
-            "username": account.username or None,
             "password": self.password(account),
             "socket_connect_timeout": CONNECT_TIMEOUT,
             "socket_timeout": ANSWER_TIMEOUT,
             "retry": Retry(NoBackoff(), 0),
             "decode_responses": True,
         }
-        if tls := self._redis_tls(self._redis_name):
+        if tls := self._redis_tls(name):
             arguments |= {"ssl": True, **tls}
         return redis.Redis(**(arguments | overrides))
+
+    def redis(self, **overrides: Any) -> redis.Redis:
+        """A client for the application's database in Redis; `overrides` are arguments of redis-py."""
+        own = {"db": self.stack.app.db, "username": self.stack.accounts["redis"].username or None}
+        return self._redis_at(self._redis_name, **(own | overrides))
 
     @property
     def celery(self) -> Celery:
