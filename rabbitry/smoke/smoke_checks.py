@@ -8,15 +8,15 @@ import io
 import json
 import os
 import sys
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from rabbitry.errors import Fault
 from rabbitry.installation import for_this_installation
 from rabbitry.servers.check_result import LEFT_OUT, CheckResult
+from rabbitry.servers.reach import Reach
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
 
@@ -30,35 +30,29 @@ GROUPS |= {"flower": "Flower", "beat": "Beat"}
 
 def smoke(
     environment: Environment,
+    there: Reach,
     *,
     junit: str = "",
-    addresses: Mapping[str, tuple[str, int]] | None = None,
-    reached: Stack | None = None,
-    unreachable: Mapping[str, Fault] | None = None,
-    overall: float = FIRST_APP,
     only: Sequence[str] = (),
     tell: Callable[[CheckResult], None] = lambda _: None,
     leave_out: Callable[[str, str], None] = lambda _, __: None,
 ) -> list[CheckResult]:
-    """Run every check on the stack of `environment`.
+    """Run every check on the servers that are `there`; each unreachable host is a failed check.
 
-    `junit` is a file for a JUnit report. `addresses` are as for Clients. After `overall` seconds, and 25 more
-    for each further application, no more checks are tried. `only` are parts of the names of the checks to
-    try; empty means all of them.
-    `reached` is the stack from `reach.opened`; each of its `unreachable` hosts is a failed check.
+    `junit` is a file for a JUnit report. No more checks are tried when the time for all of them is over.
+    `only` are parts of the names of the checks to try; empty means all of them.
     `tell` is called with each result at once, `leave_out` with the name of a check that is not to be tried,
     and the reason.
-
-    If pytest itself fails, that is a failed check too. StackError when there is no stack.json.
+    If pytest itself fails, that is a failed check too.
     """
-    overall += (len((reached or Stack.load(environment.stack)).apps) - 1) * FURTHER_APP
+    overall = FIRST_APP + (len(there.stack.apps) - 1) * FURTHER_APP
     listener = _Listener(tell, leave_out)
     without = [f"-pno:{name}" for name in ("cacheprovider", "terminal", "logging", "faulthandler")]
     arguments = [
         *("-c", str(TESTS / "pytest.ini"), "-s", "--disable-plugin-autoload", *without),
         *("--state", str(environment.state), f"--overall={overall}"),
-        *(f"--way={name}={host}:{port}" for name, (host, port) in (addresses or {}).items()),
-        *(_choices(reached) if reached else []),
+        *(f"--way={name}={host}:{port}" for name, (host, port) in there.addresses.items()),
+        *_choices(there.stack),
         *([f"--junitxml={Path(junit).resolve()}"] if junit else []),
         *(["-k", " or ".join(only)] if only else []),
         str(TESTS),
@@ -84,7 +78,7 @@ def smoke(
                 details=noise.getvalue(),
             )
         )
-    for host, fault in (unreachable or {}).items():
+    for host, fault in there.faults.items():
         name = f"every host can be reached: {host}"
         listener.add(CheckResult(name=name, passed=False, seconds=0.0, cause=fault.message, hint=fault.hint))
     return listener.results

@@ -47,14 +47,7 @@ def smoke(
             return 1
         tell = (lambda result: None) if as_json else partial(_tell, earlier=[])
         results = smoke_checks.smoke(
-            environment,
-            junit=junit,
-            addresses=there.addresses,
-            reached=there.stack,
-            unreachable=there.faults,
-            only=only,
-            tell=tell,
-            leave_out=left_out.__setitem__,
+            environment, there, junit=junit, only=only, tell=tell, leave_out=left_out.__setitem__
         )
     seconds = time.monotonic() - began
     failed = not all(result.passed for result in results)

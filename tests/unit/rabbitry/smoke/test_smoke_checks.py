@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from rabbitry.errors import StackError
 from rabbitry.servers import clients
 from rabbitry.servers.check_result import Broken, CheckResult
 from rabbitry.servers.clients import Clients
+from rabbitry.servers.reach import Reach
 from rabbitry.smoke.proof import prove_queues
 from rabbitry.smoke.smoke_checks import as_json, name_of, smoke, title_of
 from rabbitry.stack.environment import Environment
@@ -46,17 +46,17 @@ def _options_of_others(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PYTEST_ADDOPTS", "--no-such-option")
 
 
-def _environment(root: Path, port: int) -> Environment:
+def _stack_at(root: Path, port: int) -> tuple[Environment, Reach]:
     environment = Environment("local", root / "inventory" / "local.yml", root)
     environment.state.mkdir(parents=True)
     environment.stack.write_text(json.dumps(document(port, port, port, port)))
     environment.secrets.write_text(json.dumps(SECRETS))
-    return environment
+    return environment, Reach(Stack.load(environment.stack), {}, {})
 
 
 def test_a_stack_that_is_down_is_named_at_once(tmp_path: Path, closed: int) -> None:
     told: list[CheckResult] = []
-    results = smoke(_environment(tmp_path, closed), junit=str(tmp_path / "junit.xml"), tell=told.append)
+    results = smoke(*_stack_at(tmp_path, closed), junit=str(tmp_path / "junit.xml"), tell=told.append)
     assert results == told
     assert len(results) >= 19
     titles = {result.name: result.title for result in results}
@@ -75,15 +75,10 @@ def test_a_stack_that_hangs_is_named_within_the_deadline(
 ) -> None:
     for name in ("CONNECT_TIMEOUT", "ANSWER_TIMEOUT"):
         monkeypatch.setattr(clients, name, TIMEOUT)
-    results = smoke(_environment(tmp_path, port))
+    results = smoke(*_stack_at(tmp_path, port))
     assert {result.name for result in results if result.passed} <= NEEDS_NO_SERVER
     assert f"rabbitmq-server does not answer at 127.0.0.1:{port}" in {result.cause for result in results}
     assert [result for result in results if not result.tried]
-
-
-def test_a_missing_model_is_an_error(tmp_path: Path) -> None:
-    with pytest.raises(StackError, match="no stack is known here"):
-        smoke(Environment("local", tmp_path / "inventory" / "local.yml", tmp_path))
 
 
 def test_the_verdict_for_machines() -> None:
