@@ -60,7 +60,6 @@ class CheckResult:
     cause: str = ""
     service: str = ""
     hint: str = ""
-    details: str = ""
     remark: str = ""
     """A note on a check that passed, such as that the workers are slow."""
     title: str = ""
@@ -69,7 +68,7 @@ class CheckResult:
     """The heading below which it is printed."""
 
     def as_dict(self) -> dict[str, Any]:
-        """The result for `--json`, with rounded seconds and without title and traceback."""
+        """The result for `--json`, with rounded seconds and without title and group."""
         document = {JSON_KEYS.get(key, key): value for key, value in asdict(self).items()}
-        del document["details"], document["title"], document["group"]
+        del document["title"], document["group"]
         return document | {"seconds": round(self.seconds, 3)}

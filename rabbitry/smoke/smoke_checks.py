@@ -69,15 +69,8 @@ def smoke(
         pytest.ExitCode.TESTS_FAILED,
     ):
         printed = [line for line in noise.getvalue().splitlines() if line.strip()]
-        listener.add(
-            CheckResult(
-                name="smoke runs",
-                passed=False,
-                seconds=0.0,
-                cause=f"pytest exited with {code}: {printed[-1] if printed else 'it collected no check'}",
-                details=noise.getvalue(),
-            )
-        )
+        cause = f"pytest exited with {code}: {printed[-1] if printed else 'it collected no check'}"
+        listener.add(CheckResult(name="smoke runs", passed=False, seconds=0.0, cause=cause))
     for host, fault in there.faults.items():
         name = f"every host can be reached: {host}"
         listener.add(CheckResult(name=name, passed=False, seconds=0.0, cause=fault.message, hint=fault.hint))
@@ -139,15 +132,7 @@ class _Listener:
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         if report.failed:
             cause = report.longreprtext.strip().splitlines()[-1]
-            self.add(
-                CheckResult(
-                    name=f"{report.nodeid} loads",
-                    passed=False,
-                    seconds=0.0,
-                    cause=cause,
-                    details=report.longreprtext,
-                )
-            )
+            self.add(CheckResult(name=f"{report.nodeid} loads", passed=False, seconds=0.0, cause=cause))
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         if report.when != "call" and report.passed:
@@ -160,7 +145,7 @@ class _Listener:
                 self.leave_out(name_of(report.nodeid), reason.partition(f"{LEFT_OUT}: ")[2])
             return
         properties = dict(report.user_properties)
-        cause = str(properties.get("cause", "")) or _first_line(report)
+        cause = "" if report.passed else str(properties.get("cause", "")) or _first_line(report)
         title = title_of(report.nodeid, self.docstrings[report.nodeid])
         self.add(
             CheckResult(
@@ -170,18 +155,15 @@ class _Listener:
                 passed=report.passed,
                 seconds=report.duration,
                 tried=bool(properties.get("tried", True)),
-                cause="" if report.passed else cause,
+                cause=cause,
                 service=str(properties.get("service", "")),
                 hint=str(properties.get("hint", "")),
-                details="" if report.passed else report.longreprtext,
                 remark=str(properties.get("remark", "")),
             )
         )
 
 
 def _first_line(report: pytest.TestReport) -> str:
-    if report.passed:
-        return ""
     crash = getattr(report.longrepr, "reprcrash", None)
     text = crash.message if crash else report.longreprtext
     return str(text).strip().splitlines()[0] if str(text).strip() else "unknown"

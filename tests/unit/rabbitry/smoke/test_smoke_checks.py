@@ -83,13 +83,11 @@ def test_a_stack_that_hangs_is_named_within_the_deadline(
 
 def test_the_verdict_for_machines() -> None:
     passed = CheckResult(name="a", passed=True, seconds=0.12345)
-    broken = CheckResult(
-        name="b", passed=False, seconds=1, cause="c", service="d", hint="e", details="traceback"
-    )
+    broken = CheckResult(name="b", passed=False, seconds=1, cause="c", service="d", hint="e")
     verdict = json.loads(as_json([passed, broken], "local", 2.0))
     assert verdict["kept"] is False
     assert verdict["promises"][0]["seconds"] == 0.123
-    assert not {"details", "title"} & verdict["promises"][1].keys()
+    assert not {"group", "title"} & verdict["promises"][1].keys()
 
 
 def test_the_name_for_machines_is_that_of_the_test() -> None:
