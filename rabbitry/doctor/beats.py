@@ -6,16 +6,16 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.checks.beat_command import is_beat
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 
 from rabbitry.connections.connection import Connection
-from rabbitry.controller import programs
 
 # Only the beat that Rabbitry starts has this on its command line, see roles/celery_beat.
 OURS = "rabbitry_beat:scheduler"
 TIMEOUT = 10.0
-# The states of a process that is stopped or has ended.
-NOT_WORKING = "TtZX"
+# The states of a process that is stopped.
+STOPPED = ("T", "t")
 
 
 def running(connection: Connection) -> list[tuple[int, list[str]]] | None:
@@ -31,18 +31,10 @@ def is_at_work(sender: str, proc: Path = Path("/proc")) -> bool:
     Celery calls the sender `gen<process id>@<host>`. It is False for a process that cannot be seen.
     """
     pid = sender.partition("@")[0].removeprefix("gen")
-    if programs.is_mac():
-        state, *words = programs.run(["ps", "-p", pid, "-ww", "-o", "stat=,args="]).output.split() or ["X"]
-        return OURS in words and state[0] not in NOT_WORKING
-    folder = proc / pid
-    try:
-        words = (folder / "cmdline").read_text(errors="replace").split("\0")
-        state = (folder / "stat").read_text(errors="replace").rpartition(")")[2].split()[0]
-    except OSError:
-        return False
-    return OURS in words and state not in NOT_WORKING
+    process = processes.find(int(pid), proc) if pid.isdecimal() else None
+    return process is not None and OURS in process.arguments and process.state not in STOPPED
 
 
-def beats(processes: Iterable[tuple[int, list[str]]], module: str) -> list[int]:
+def beats(command_lines: Iterable[tuple[int, list[str]]], module: str) -> list[int]:
     """The ids of processes that run a beat of the application `module` and were not started by Rabbitry."""
-    return [pid for pid, words in processes if is_beat(words, module) and OURS not in words]
+    return [pid for pid, words in command_lines if is_beat(words, module) and OURS not in words]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+from contextlib import suppress
 
 import pytest
 
@@ -88,13 +89,11 @@ def _late(smoke_tasks: SmokeTasks, plain: list[SentTask], deadline: Deadline) ->
 def _more_than_workers_fetch(clients: Clients, stack: Stack, queue: str) -> int:
     """A number of messages that is higher than the prefetch counts of all consumers of a queue."""
     slots = sum(worker.concurrency for worker in stack.app.workers if queue in worker.queues)
-    if clients.stack.endpoints.management is None:
-        return min(MOST_TASKS, 16 * slots + 8)
-    try:
-        consumers = clients.management(f"consumers/{stack.app.path}")
-    except (OSError, Refused):
+    if stack.endpoints.management:
         # Another check reports that the management API does not answer.
-        return min(MOST_TASKS, 16 * slots + 8)
-    # A prefetch count of 0 means that the limit is that of the channel, which the API does not show.
-    fetched = sum(int(each.get("prefetch_count", 0)) for each in consumers if each["queue"]["name"] == queue)
-    return min(MOST_TASKS, max(fetched, 4 * slots) + 8)
+        with suppress(OSError, Refused):
+            consumers = clients.management(f"consumers/{stack.app.path}")
+            # A prefetch count of 0 means that the limit is that of the channel, which the API does not show.
+            counts = (each.get("prefetch_count", 0) for each in consumers if each["queue"]["name"] == queue)
+            return min(MOST_TASKS, max(sum(map(int, counts)), 4 * slots) + 8)
+    return min(MOST_TASKS, 16 * slots + 8)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from contextlib import closing
 
 import pika
 import pytest
@@ -32,8 +33,7 @@ def test_the_broker_raises_no_alarm(clients: Clients, stack: Stack) -> None:
 @pytest.mark.smoke_check(needs=("amqp", "publishing"))
 def test_a_message_is_published_with_a_confirm_consumed_and_acknowledged(clients: Clients) -> None:
     """A message is published, confirmed, consumed and acknowledged."""
-    connection = clients.amqp()
-    try:
+    with closing(clients.amqp()) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         name = f"rabbitry.smoke.{uuid.uuid4().hex}"
@@ -46,15 +46,12 @@ def test_a_message_is_published_with_a_confirm_consumed_and_acknowledged(clients
         channel.cancel()
         left = channel.queue_declare(name, passive=True).method.message_count
         assert left == 0, f"{left} messages are left after the acknowledgement"
-    finally:
-        connection.close()
 
 
 @pytest.mark.smoke_check(needs=("amqp", "publishing"))
 def test_direct_fanout_and_topic_exchanges_route_what_they_must_and_nothing_else(clients: Clients) -> None:
     """Direct, fanout and topic exchanges route correctly."""
-    connection = clients.amqp()
-    try:
+    with closing(clients.amqp()) as connection:
         channel = connection.channel()
         channel.confirm_delivery()
         wrong = [
@@ -72,8 +69,6 @@ def test_direct_fanout_and_topic_exchanges_route_what_they_must_and_nothing_else
             if got != want
         ]
         assert not wrong, wrong[0]
-    finally:
-        connection.close()
 
 
 def _route(

@@ -9,9 +9,9 @@ import sys
 from pathlib import Path
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import processes
 
 from rabbitry.connections import connect
-from rabbitry.controller import programs
 from rabbitry.doctor.beats import beats, is_at_work, running
 from rabbitry.stack.environment import Environment
 from tests.unit.shared.stack import stack_document
@@ -53,6 +53,8 @@ def test_nothing_else_is_taken_for_one(line: str) -> None:
         ("gen7@web1", OURS, "T", False),  # stopped by a signal
         ("gen7@web1", "/sbin/init", "S", False),  # the number is another machine's
         ("gen8@web1", OURS, "S", False),
+        ("gen7@web1", OURS, "Z", False),
+        ("shop@web1", OURS, "S", False),
     ],
 )
 def test_a_beat_is_known_by_the_sender_of_its_messages(
@@ -60,13 +62,13 @@ def test_a_beat_is_known_by_the_sender_of_its_messages(
 ) -> None:
     (tmp_path / "7").mkdir()
     (tmp_path / "7/cmdline").write_text(line.replace(" ", "\0") + "\0")
-    (tmp_path / "7/stat").write_text(f"7 (cel) (ery) {state} 1 7 7 0")
+    (tmp_path / "7/stat").write_text(f"7 (cel) (ery) {state} 1 7 7" + " 0" * 16)
     assert is_at_work(sender, tmp_path) is works
 
 
 @pytest.mark.programs("ps")
 def test_on_a_mac_ps_says_whether_a_beat_works(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(programs, "is_mac", lambda: True)
+    monkeypatch.setattr(processes, "is_darwin", lambda: True)
     command = [sys.executable, "-c", "input()", "rabbitry_beat:scheduler"]
     with subprocess.Popen(command, stdin=subprocess.PIPE) as beat:
         sender = f"gen{beat.pid}@laptop"
