@@ -17,7 +17,6 @@ from rabbitry.call.application import Application, Sent
 from rabbitry.detect.edit_hint import edit_command
 from rabbitry.errors import Fault, StackError
 from rabbitry.messages import called, results, workers
-from rabbitry.messages.access import progress_line
 from rabbitry.messages.called import Outcome
 from rabbitry.servers import redis_queues
 from rabbitry.servers.clients import Clients
@@ -65,8 +64,8 @@ def finish(application: Application, sent: Sent, wish: Wish) -> int:
     outcome, fault = PENDING, None
     if wish.waits:
         try:
-            with progress_line() as tell:
-                outcome, fault = wait(application, sent, wish, tell)
+            with report.progress() as progress:
+                outcome, fault = wait(application, sent, wish, progress.tell)
         except KeyboardInterrupt:
             report.note(f"the task keeps running: ./inv tasks {sent.id}")
             raise

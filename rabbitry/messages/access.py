@@ -8,10 +8,8 @@ from dataclasses import replace
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.stack.default_logins import GUEST
 
-from rabbitry import report
 from rabbitry.dev_shared import own_broker
 from rabbitry.errors import StackError
-from rabbitry.messages.search import Tell
 from rabbitry.servers import app_serializer, reach
 from rabbitry.servers.clients import Clients
 from rabbitry.servers.failure_cause import explain
@@ -56,10 +54,3 @@ def open_servers(environment: Environment, stack: Stack) -> Iterator[Clients]:
     plain = replace(stack, apps=(replace(stack.apps[0], servers_only=False),))
     with open_clients(environment, plain, with_serializers=False) as (clients,):
         yield clients
-
-
-@contextlib.contextmanager
-def progress_line() -> Iterator[Tell]:
-    """Yield a function that shows a line of progress on the terminal, until the block ends."""
-    with report.progress() as shown:
-        yield shown.tell

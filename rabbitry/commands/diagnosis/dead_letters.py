@@ -19,7 +19,7 @@ from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.errors import Fault, StackError, listed
 from rabbitry.messages import results
-from rabbitry.messages.access import open_clients, progress_line
+from rabbitry.messages.access import open_clients
 from rabbitry.messages.dead_letters import (
     DeadLetter,
     DeadLetters,
@@ -131,9 +131,9 @@ def _choose(places: Places, choice: Choice, chosen: Chosen, with_messages: bool)
             unknown.pop(letter.id, None)
             chosen.add(letter if with_messages else letter.without_message())
 
-    with progress_line() as tell:
+    with report.progress() as progress:
         for place in places.values():
-            place.visit_all(visit, tell)
+            place.visit_all(visit, progress.tell)
     shortfalls = [text for place in places.values() if (text := place.shortfall())]
     for text in shortfalls:
         report.note(text + "\n")
@@ -248,9 +248,9 @@ def _send(environment: Environment, places: Places, chosen: Chosen, as_json: boo
     refused: Counter[str] = Counter()
     with spool(environment.state) as sent:
         try:
-            with progress_line() as tell:
+            with report.progress() as progress:
                 for number, letter in enumerate(chosen):
-                    tell(f"Sending: {number:,} of {len(chosen):,}")
+                    progress.tell(f"Sending: {number:,} of {len(chosen):,}")
                     with signals_deferred():
                         try:
                             places[letter.app].send(letter)
@@ -278,11 +278,11 @@ def _drop(places: Places, chosen: Chosen, choice: Choice, yes: bool, as_json: bo
         raise StackError("nothing was dropped", f"{COMMAND} --drop {choice.words} --yes")
     dropped = 0
     try:
-        with progress_line() as tell, signals_deferred() as signals:
+        with report.progress() as progress, signals_deferred() as signals:
             for letter in chosen:
                 if signals:
                     break
-                tell(f"Dropping: {dropped:,} of {len(chosen):,}")
+                progress.tell(f"Dropping: {dropped:,} of {len(chosen):,}")
                 places[letter.app].drop(letter)
                 dropped += 1
     finally:

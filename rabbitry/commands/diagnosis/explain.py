@@ -6,7 +6,7 @@ import io
 import re
 import shlex
 import sys
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -33,14 +33,19 @@ def explain(text: str = "", file: str = "") -> int:
     """
     is_of_stack = False
 
-    def parts() -> Iterator[str]:
+    def parts(tell: Callable[[str], None]) -> Iterator[str]:
+        """Pass the chunks of the text through, and report to `tell` how many megabytes have been read."""
         nonlocal is_of_stack
+        read = 0
         for part in _parts(text, file):
+            if read:
+                tell(f"Reading: {read // 10**6:,} MB")
+            read += len(part)
             is_of_stack = is_of_stack or bool(OF_STACK.search(part))
             yield part
 
     with report.progress() as shown:
-        found = rank(_with_progress(parts(), shown.tell), entries())
+        found = rank(parts(shown.tell), entries())
     # The text does not say which stack has printed it.
     if other_environments():
         pages.leave_environment_open()
@@ -94,13 +99,3 @@ def _parts(text: str, file: str) -> Iterator[str]:
         yield from log_text.parts(io.BytesIO(sys.stdin.buffer.read()))
     else:
         yield from log_text.parts(sys.stdin.buffer)
-
-
-def _with_progress(parts: Iterable[str], tell: Callable[[str], None]) -> Iterator[str]:
-    """Pass the chunks of a text through, and report to `tell` how many megabytes have been read."""
-    read = 0
-    for part in parts:
-        if read:
-            tell(f"Reading: {read // 10**6:,} MB")
-        read += len(part)
-        yield part

@@ -17,7 +17,7 @@ from rabbitry import report
 from rabbitry.ansible.current_model import current
 from rabbitry.errors import StackError, listed
 from rabbitry.messages import failed, redis_session
-from rabbitry.messages.access import open_clients, progress_line
+from rabbitry.messages.access import open_clients
 from rabbitry.messages.dead_letters import Refused
 from rabbitry.messages.failed import Group, Retried
 from rabbitry.stack.environment import Environment
@@ -179,23 +179,20 @@ def send_again(environment: Environment, wanted: Sequence[str], *, app: str = ""
             which = f" `{' '.join(wanted)}`" if wanted else ""
             raise StackError(f"no failed task{which} is saved with its arguments", COMMAND if keeps else KEEP)
         owners = listed(clients.stack.app.name for clients, _, chosen in places if chosen)
-        what = _tasks(total) + (f" of {owners}" if len(places) > 1 or app else "")
+        tasks = counted(total, "failed task")
+        what = tasks + (f" of {owners}" if len(places) > 1 or app else "")
         if not yes and not report.confirm(f"Send {what} again?"):
             raise StackError(f"nothing was sent: {what} would run", f"{command} --again --yes")
         try:
             for clients, redis, chosen in places:
-                with failed.sender(clients, redis) as send, progress_line() as tell:
+                with failed.sender(clients, redis) as send, report.progress() as progress:
                     for one in chosen:
                         sent += send(one)
-                        tell(f"Sent again: {sent:,} of {total:,}")
+                        progress.tell(f"Sent again: {sent:,} of {total:,}")
         except Refused as error:
             raise StackError(
                 f"`{one.task}` ({one.id}) was not sent, and is still saved: {error}", command
             ) from error
         finally:
-            report.line(f"sent again: {sent:,} of {_tasks(total)}")
+            report.line(f"sent again: {sent:,} of {tasks}")
     return 0
-
-
-def _tasks(number: int) -> str:
-    return counted(number, "failed task")

@@ -24,7 +24,7 @@ from rabbitry.messages import (
     waiting_in_redis,
     workers,
 )
-from rabbitry.messages.access import open_clients, progress_line
+from rabbitry.messages.access import open_clients
 from rabbitry.messages.dead_letters import (
     DeadLetter,
     DeadLetters,
@@ -121,8 +121,9 @@ def find(
     if app:
         stack = stack.only(app)
     found: list[Found] = []
-    with open_clients(environment, stack) as applications, progress_line() as tell:
-        search = Search(wanted, depth or DEPTH, MOST_IN_JSON if as_json else MOST_LINES, tell, bool(depth))
+    most = MOST_IN_JSON if as_json else MOST_LINES
+    with open_clients(environment, stack) as applications, report.progress() as progress:
+        search = Search(wanted, depth or DEPTH, most, progress.tell, bool(depth))
         for clients in applications:
             there, answered = workers.at_workers(clients, wanted)
             found += there
@@ -319,9 +320,9 @@ def _dead_letters(
         if letter.id in ids:
             letters[letter.id] = by_app[letter.app], letter
 
-    with progress_line() as tell:
+    with report.progress() as progress:
         for place in places:
-            place.visit_all(visit, tell)
+            place.visit_all(visit, progress.tell)
             if shortfall := place.shortfall():
                 report.note(shortfall)
     return letters
