@@ -284,7 +284,7 @@ def texts() -> Mapping[Path, str]:
     """Return the files that `init` writes into a team's folder, as {path: text}: an inventory for a stack on
     this machine, with the default variables.
     """
-    hosts, shown = files("app", DEFAULT).values()
+    hosts, shown = files(DEFAULT).values()
     # Leave out the first lines, which are about one environment, and use the default names in RabbitMQ.
     decisions = shown.partition("\n\n")[2].replace(f": {DEFAULT}\n", ": app\n")
     hosts = hosts.replace(f" --env {DEFAULT}", "").replace(f"group_vars/{DEFAULT}.yml", "group_vars/all")

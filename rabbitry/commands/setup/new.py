@@ -25,8 +25,8 @@ from rabbitry.stack import project_folder
 from rabbitry.stack.environment import DEFAULT as LOCAL
 from rabbitry.stack.environment import ROOT, SUFFIXES, Environment
 
-# templates/<kind>/ has the files to write, at their paths from the root; `NAME` is replaced by the name.
-TEMPLATES = Path(__file__).parents[2] / "templates"
+# The files to write, at their paths from the root; `NAME` is replaced by the name.
+TEMPLATES = Path(__file__).parents[2] / "templates" / "app"
 # Below the root, the folder with a site's own files for each application that is a package.
 SITES = "sites"
 PLACEHOLDER = re.compile(r"\bNAME\b")
@@ -56,18 +56,19 @@ def new(what: str = "", source: str = "", root: Path = ROOT, join: str = "") -> 
     """
     words = what.split()
     if len(words) != 2:
-        raise StackError(
-            f"`new` needs a kind of file and a name; known: {listed(kinds())}", "./inv new app shop"
-        )
+        raise StackError("`new` needs a kind of file and a name; known: `app`", "./inv new app shop")
     kind, name = words
-    faults = list(_faults(kind, name))
+    hint = f"./inv new app {close_name(name)}"
+    faults = list(name_faults(name, hint))
+    if kind != "app":
+        faults.insert(0, Fault(f"`{kind}` is no kind of file that `new` writes; known: `app`", hint))
     given, site_folder = Source(""), root / SITES / name
     try:
         given = read(source) if source else given
     except StackError as error:
         faults += error.faults
     project, decided = given.project, _settings_for_source(given, site_folder, root)
-    texts = {} if faults else {root / path: text for path, text in files(kind, name, decided).items()}
+    texts = {} if faults else {root / path: text for path, text in files(name, decided).items()}
     faults += [_exists_fault(path, root) for target in texts for path in _namesakes(target)]
     site_texts = _site_texts(given, site_folder) if texts else {}
     faults += [_exists_fault(path, root) for path in site_texts if path.exists() or path.is_symlink()]
@@ -163,35 +164,21 @@ def _path(path: Path, root: Path) -> str:
     return Template(f"{{{{ inventory_dir }}}}/{os.path.relpath(path, root / 'inventory')}")
 
 
-def kinds() -> list[str]:
-    """The kinds of files for which there are templates, sorted."""
-    return sorted(path.name for path in TEMPLATES.iterdir() if path.is_dir())
-
-
-def files(kind: str, name: str, decided: Mapping[str, str] | None = None) -> Mapping[Path, str]:
-    """Render the templates of `kind` for the environment `name`; returns {path: text}. `decided` has the YAML
+def files(name: str, decided: Mapping[str, str] | None = None) -> Mapping[Path, str]:
+    """Render the templates for the environment `name`; returns {path: text}. `decided` has the YAML
     lines of variables that replace defaults.
     """
-    folder = TEMPLATES / kind
     return {
-        Path(PLACEHOLDER.sub(name, str(path.relative_to(folder)))): _filled(
+        Path(PLACEHOLDER.sub(name, str(path.relative_to(TEMPLATES)))): _filled(
             PLACEHOLDER.sub(name, for_this_installation(path.read_text(encoding="utf-8"))), decided or {}
         )
-        for path in sorted(folder.rglob("*.yml"), key=lambda path: (len(path.parts), path))
+        for path in sorted(TEMPLATES.rglob("*.yml"), key=lambda path: (len(path.parts), path))
     }
 
 
 def _filled(text: str, decided: Mapping[str, str]) -> str:
     """A template in which the lines of `decided` replace the comments that show defaults."""
     return DEFAULT.sub(lambda default: decided.get(default[1], default[0]), text)
-
-
-def _faults(kind: str, name: str) -> Iterator[Fault]:
-    if kind not in kinds():
-        yield Fault(
-            f"`{kind}` is no kind of file that `new` writes; known: {listed(kinds())}", _command(kind, name)
-        )
-    yield from name_faults(name, _command(kind, name))
 
 
 def name_faults(name: str, hint: str) -> Iterator[Fault]:
@@ -202,11 +189,6 @@ def name_faults(name: str, hint: str) -> Iterator[Fault]:
     for meaning, taken in TAKEN.items():
         if name in taken:
             yield Fault(f"the name `{name}` is taken: it is {meaning}", hint)
-
-
-def _command(kind: str, name: str) -> str:
-    """A valid command that is close to what the user typed."""
-    return f"./inv new {kind if kind in kinds() else kinds()[0]} {close_name(name)}"
 
 
 def close_name(name: str) -> str:
