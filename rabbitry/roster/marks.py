@@ -16,7 +16,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Host, Stack
 
 SECONDS = 20.0
-PRINT = record.print_file_script(out_of_service.FILE)
 
 
 def host_named(stack: Stack, name: str) -> Host:
@@ -45,18 +44,8 @@ def read_without_root(environment: Environment, stack: Stack) -> dict[str, Absen
     """Return the hosts in maintenance as `read` does, but without root access, which not every command has.
     Hosts that only Ansible can log in to are not asked.
     """
-    connections = connect.to_all(environment, stack, stack.hosts) if stack.can("maintenance") else []
-    texts = zip(
-        connections,
-        connect.at_once(connections, lambda connection: connection.run_as_user(PRINT)),
-        strict=True,
-    )
-    known = {
-        connection.host.name: out_of_service.parse_marks(text or "").hosts
-        for connection, text in texts
-        if not connection.lost()
-    }
-    return _merged(stack, known)
+    texts = record.file_of_each(environment, stack, out_of_service.FILE) if stack.can("maintenance") else {}
+    return _merged(stack, {host: out_of_service.parse_marks(text).hosts for host, text in texts.items()})
 
 
 def _merged(stack: Stack, known: Mapping[str, Mapping[str, Absence]]) -> dict[str, Absence]:

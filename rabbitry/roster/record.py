@@ -117,16 +117,19 @@ def print_file_script(name: str) -> str:
     )
 
 
-def copies(environment: Environment, stack: Stack) -> dict[str, Roster | None]:
-    """Read each reachable host's copy of the roster, by host name, also from hosts that the command leaves
-    out; None for a host without a valid copy.
+def file_of_each(environment: Environment, stack: Stack, name: str) -> dict[str, str]:
+    """Read a file of Rabbitry's state without root, by host name, also from hosts that the command leaves
+    out. Unreachable hosts are missing, and the text is "" where the file cannot be read.
     """
     connections = connect.to_all(environment, stack, stack.hosts)
-    texts = connect.at_once(connections, lambda connection: connection.run_as_user(print_file_script(NAME)))
+    texts = connect.at_once(connections, lambda connection: connection.run_as_user(print_file_script(name)))
     pairs = zip(connections, texts, strict=True)
-    return {
-        connection.host.name: parsed(text, stack.env) for connection, text in pairs if not connection.lost()
-    }
+    return {connection.host.name: text or "" for connection, text in pairs if not connection.lost()}
+
+
+def copies(environment: Environment, stack: Stack) -> dict[str, Roster | None]:
+    """Read each reachable host's copy of the roster, by host name; None for a host without a valid copy."""
+    return {host: parsed(text, stack.env) for host, text in file_of_each(environment, stack, NAME).items()}
 
 
 def newest(environment: Environment, stack: Stack, found: Mapping[str, Roster | None]) -> Roster:
@@ -157,7 +160,7 @@ def write(environment: Environment, stack: Stack, roster: Roster) -> Roster:
     names = [
         name
         for name, copy in found.items()
-        if copy != replace(roster, own=name) and (copy or _tells(roster, name))
+        if copy != replace(roster, own=name) and (copy or roster.hosts.keys() - {name})
     ]
 
     def keep(connection: Connection) -> None:
@@ -168,7 +171,3 @@ def write(environment: Environment, stack: Stack, roster: Roster) -> Roster:
     if is_new and results.faults and not results.answers:
         raise StackError.of(results.faults)
     return roster
-
-
-def _tells(roster: Roster, name: str) -> bool:
-    return bool(roster.hosts.keys() - {name})

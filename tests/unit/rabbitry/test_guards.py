@@ -16,7 +16,11 @@ from functools import wraps
 from types import SimpleNamespace
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import Absence, Marks
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.out_of_service import (
+    FILE,
+    Absence,
+    Marks,
+)
 from invoke import Config, Context
 from invoke.exceptions import ParseError
 from invoke.parser import Parser, ParserContext
@@ -32,8 +36,8 @@ from rabbitry.found import environment as found_environment
 from rabbitry.found import model as found_model
 from rabbitry.hosts import guard, releases
 from rabbitry.projects import from_hosts, sharing
-from rabbitry.roster import marks, record
-from rabbitry.roster.record import Missed, Roster
+from rabbitry.roster import record
+from rabbitry.roster.record import Missed, Roster, print_file_script
 from rabbitry.stack import absent, at_work, machine
 from rabbitry.stack.project_folder import Project
 from tests.unit.shared.stack.cluster_document import NAMES, controller, ssh
@@ -188,7 +192,7 @@ def busy(world):
 
 def away(world):
     """x: it is refused while a host is in maintenance. o: it leaves that host out."""
-    world.files[marks.PRINT] = json.dumps(asdict(Marks({"h3": Absence("ann", 0.0)})))
+    world.files[print_file_script(FILE)] = json.dumps(asdict(Marks({"h3": Absence("ann", 0.0)})))
     return world.refuses("`ann` has taken host h3 out") or (
         absent.left_out(world.environment) == ["h3"] and "o"
     )
