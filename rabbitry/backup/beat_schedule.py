@@ -26,13 +26,9 @@ def read(environment: Environment, stack: Stack) -> History:
     names = [app.name for app in stack.apps if app.beat and not app.beat.others]
     if not names:
         return {}
-    answers = playbooks.run(PLAYBOOK, environment, only=_host(stack)).answers
+    host = next(app.beat.host for app in stack.apps if app.beat)
+    answers = playbooks.run(PLAYBOOK, environment, only=host).answers
     return {name: answers[name] for name in names}
-
-
-def _host(stack: Stack) -> str:
-    """Return the name of the host that runs beat, for applications that have only one beat."""
-    return next(app.beat.host for app in stack.apps if app.beat)
 
 
 def newer_entries(stack: Stack, saved: History, live: History) -> History:

@@ -82,10 +82,8 @@ class Restoring:
     def _keys(self, progress: Progress, *, check: bool) -> dict[int, redis_keys.Counts]:
         manifest, stack = self.backup.manifest, self.clients.stack
         # A stack's own backup is older than all that it has; that of another stack may be newer.
-        is_own = (manifest["env"], manifest["runs_on"]) == (
-            stack.env,
-            stack.runs_on,
-        ) and not self.broker.restored
+        is_same_stack = (manifest["env"], manifest["runs_on"]) == (stack.env, stack.runs_on)
+        is_own = is_same_stack and not self.broker.restored
         return redis_keys.restore(
             self.clients,
             self.shares.keys(redis_keys.parse_keys(self.backup.lines(KEYS), manifest["time"])),
@@ -95,24 +93,17 @@ class Restoring:
         )
 
     @property
-    def replaces(self) -> bool:
-        """Whether anything that the stack has is overwritten."""
-        has_keys = any(of_db.replaced for of_db in self.keys.values())
-        return bool(self.broker.replaced) or has_keys or any(change.replaced for change in self.data.changes)
-
-    @property
     def changes(self) -> bool:
-        has_keys = any(of_db.added or of_db.schedules for of_db in self.keys.values())
-        return self.replaces or has_keys or bool(self.broker.added or self.data.changes or self.beat)
+        has_keys = any(of_db.added or of_db.replaced or of_db.schedules for of_db in self.keys.values())
+        return has_keys or bool(self.broker.added or self.broker.replaced or self.data.changes or self.beat)
 
     @property
     def owners(self) -> list[str]:
         """The names of the applications and projects in which the restore changes anything."""
         shares, broker = self.shares, self.broker
         names = {shares.owner_of(db) for db, one in self.keys.items() if one.added or one.replaced}
-        names |= {change.target.app.name for change in self.data.changes if change.target.app} | set(
-            self.beat
-        )
+        names |= {change.target.app.name for change in self.data.changes if change.target.app}
+        names |= set(self.beat)
         for kind, entries in (*broker.added.items(), *broker.replaced.items()):
             names |= {shares.whose(kind, entry) for entry in entries}
         return sorted(names - {""})
@@ -175,14 +166,10 @@ class Restoring:
         with progress.step("Save") as phase:
             folders = [change.target for change in self.data.changes]
             data, remarks = data_directories.fetch(folders, self.scratch)
+            unsaved = [text for text in remarks if text.startswith(NOT_BACKED_UP)]
             for change in self.data.changes:
-                lost = [
-                    text
-                    for text in remarks
-                    for name in change.replaced
-                    if f"{change.target.path}/{name}`" in text
-                ]
-                if lost := [text for text in lost if text.startswith(NOT_BACKED_UP)]:
+                paths = [f"{change.target.path}/{name}`" for name in change.replaced]
+                if lost := [text for text in unsaved for path in paths if path in text]:
                     raise StackError("a file that would be replaced cannot be saved first", "./inv up", lost)
             sources = writer.Sources(history=self.live_beat, data=data, remarks=remarks)
             key = self.backup.key

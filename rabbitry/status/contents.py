@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 
@@ -10,28 +10,16 @@ from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.status.health import Overview
 
 
-def whose(env: str, hosts: Sequence[str], runs_on: str) -> str:
+def whose(env: str, hosts: Sequence[str], *, is_contained: bool) -> str:
     """Describe a stack for a message, such as "the stack of the environment `shop` on web1, web2"."""
-    place = "in containers of this machine" if runs_on == COMPOSE else f"on {some(hosts)}"
+    place = "in containers of this machine" if is_contained else f"on {some(hosts)}"
     return f"the stack of the environment `{env}` {place}"
-
-
-def runs_on(kinds: Collection[str]) -> str:
-    """Return `compose` if the kinds of things that a stack has installed include containers or volumes, else
-    `hosts`.
-    """
-    return COMPOSE if {"container", "volume"} & {*kinds} else "hosts"
-
-
-def on_option(*places: str) -> str:
-    """Return ` --on compose`, for a hint to run `up`, if one of `places` is `compose`; else ""."""
-    return f" --on {COMPOSE}" if COMPOSE in places else ""
 
 
 def broker_of(stack: Stack) -> str:
     """Describe the stack's RabbitMQ and its hosts for a message."""
     hosts = [host.name for host in stack.hosts if "brokers" in host.groups]
-    return f"RabbitMQ of {whose(stack.env, hosts, stack.runs_on)}"
+    return f"RabbitMQ of {whose(stack.env, hosts, is_contained=stack.runs_on == COMPOSE)}"
 
 
 def messages(overview: Overview) -> str:

@@ -217,10 +217,11 @@ def summarize(
 ) -> None:
     """Print a summary before `destroy` asks: which stack it removes, and what is deleted or kept."""
     removed = [entry for host in hosts for entry in host.removed]
-    runs_on = contents.runs_on({entry["kind"] for entry in removed})
+    is_contained = any(entry["kind"] in ("container", "volume") for entry in removed)
     # A host that leaves its stack is named by an inventory of another name.
     env = "`, `".join(dict.fromkeys(host.env for host in hosts if host.env)) or environment.name
-    report.line(f"This removes {contents.whose(env, [host.name for host in hosts], runs_on)}.")
+    whose = contents.whose(env, [host.name for host in hosts], is_contained=is_contained)
+    report.line(f"This removes {whose}.")
     unknown, rows = "an unknown number: the servers cannot be asked", []
     installed = [project.name for project in project_folder.installed(environment.state)]
     if projects := scope.projects(environment, overview.stack) if overview else installed:
