@@ -96,19 +96,15 @@ def _parts(environment: Environment, stack: Stack, own: Owner) -> list[Part]:
     return list(dict.fromkeys([*uses.parts_of(own, stack), *more]))
 
 
-def _foreseen(environment: Environment, stack: Stack, own: Owner) -> dict[Part, str]:
-    """{part of the servers that `--delete-data` will leave: why}, as far as that is known without them."""
-    used = uses.of_stack(environment, stack)
-    return {
-        part: why for part in _parts(environment, stack, own) if (why := used.why_it_stays(part, own.name))
-    }
-
-
 def _rows_of_data(environment: Environment, stack: Stack | None, own: Owner) -> list[tuple[str, str]]:
-    """The rows of the plan that say what `--delete-data` deletes, and what it leaves."""
-    staying = _foreseen(environment, stack, own) if stack else {}
-    parts = [part for part in _parts(environment, stack, own) if part not in staying] if stack else []
-    going = [*map(str, parts), "its data directory" if stack else "the data directory of `dev`"]
+    """The rows of the plan that say what `--delete-data` deletes, and what it leaves, as far as that is known
+    without the servers.
+    """
+    used = uses.of_stack(environment, stack) if stack else Uses()
+    parts = _parts(environment, stack, own) if stack else []
+    staying = {part: why for part in parts if (why := used.why_it_stays(part, own.name))}
+    going = [str(part) for part in parts if part not in staying]
+    going += ["its data directory" if stack else "the data directory of `dev`"]
     going += ["its password"] if Part(USER, own.user) not in staying else []
     return [
         ("  deleted", f"{', '.join(going)}, without a copy"),

@@ -73,8 +73,6 @@ def open_to_git(environment: Environment) -> list[tuple[str, str]]:
 
 def warnings(environment: Environment) -> list[Fault]:
     """A warning for each file of a project's servers that git takes, and that may have a secret in clear."""
-    if not environment.project_folder:
-        return []
     found = {path: lines for path in environment.inventory_files if (lines := secret_lines(path))}
     taken = _taken_by_git(environment.root) if found else {}
     return [
