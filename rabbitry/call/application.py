@@ -146,7 +146,8 @@ class Application:
     def _ask(self, request: Mapping[str, object]) -> dict[str, Any]:
         self.dev.wait()
         text, began, app = json.dumps(request), time.monotonic(), self.clients.stack.app
-        if self._runs_as_it_is and not (self.is_in_development and app.client.accepts_json):
+        runs_as_it_is = membership.run_as_it_is(self.environment, app)
+        if runs_as_it_is and not (self.is_in_development and app.client.accepts_json):
             from rabbitry.dev import without_dev
 
             return without_dev.answer(self.environment, self.clients.stack, text, ANSWER)
@@ -160,10 +161,6 @@ class Application:
                 message = f"the worker of `dev` for `{self.name}` gave no answer within {limit:g} s"
                 raise StackError(message, "./inv dev   # look at its terminal: a task may be at a breakpoint")
         return self._ask_host(text)
-
-    @property
-    def _runs_as_it_is(self) -> bool:
-        return bool(membership.run_as_it_is(self.environment, self.clients.stack.app))
 
     def _ask_worker(self, request: str) -> dict[str, Any] | None:
         """Send a request to the application's workers and return the answer. None if no worker has taken it

@@ -54,17 +54,13 @@ def up_to(folder: Path, top: Path) -> list[Path]:
     )
 
 
-def has_lists(folder: Path) -> bool:
-    return bool(_lists_in(folder))
-
-
-def _lists_in(folder: Path) -> list[Path]:
+def lists_in(folder: Path) -> list[Path]:
     return [path for pattern in PACKAGE_LISTS for path in folder.glob(pattern)]
 
 
 def package_lists(folder: Path, named: Path | None) -> list[Path]:
     """The files that may list the project's packages; `named` is the one that the inventory names."""
-    found = {path for place in project_folders(folder) for path in _lists_in(place)}
+    found = {path for place in project_folders(folder) for path in lists_in(place)}
     return sorted(path for path in found | ({named} if named else set()) if path.is_file())
 
 
@@ -76,7 +72,7 @@ def own_venv(folder: Path, shell: Mapping[str, str] = os.environ, top: Path | No
     """
     names = [*filter(None, [shell.get("UV_PROJECT_ENVIRONMENT")]), *VENVS]
     # A repository above the folder may be the user's home.
-    tops = [path for path in project_folders(folder) if path == folder or _lists_in(path)]
+    tops = [path for path in project_folders(folder) if path == folder or lists_in(path)]
     tops = list(dict.fromkeys([*up_to(folder, top or folder), *tops]))
     oldest = (3, 0) if top else uv.OLDEST
     for venv in (path / name for path in tops for name in names):

@@ -30,7 +30,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versio
 
 from rabbitry.ansible import inventory
 from rabbitry.detect.installation import OF_ITS_TIME
-from rabbitry.dev.folder import has_lists, own_venv, package_lists, up_to
+from rabbitry.dev.folder import lists_in, own_venv, package_lists, up_to
 from rabbitry.dev.log import Log
 from rabbitry.env.description import Description, local_path, play
 from rabbitry.errors import StackError
@@ -99,7 +99,7 @@ class Packages:
     def _home(self) -> Path:
         """The nearest folder of the project that lists packages, from the working folder upwards."""
         folders = up_to(self.folder, self.top or self.folder)
-        return next((folder for folder in folders if has_lists(folder)), self.folder)
+        return next((folder for folder in folders if lists_in(folder)), self.folder)
 
     @property
     def added(self) -> Path:

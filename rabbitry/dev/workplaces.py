@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import shlex
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 
 from rabbitry.detect import own_settings
 from rabbitry.detect.dev_commands import Development
@@ -141,10 +141,8 @@ class Workplaces:
         """Return the queues that the application's code had at the last `up` or `deploy`; the inventory may
         leave some of them to other workers.
         """
-        with suppress(OSError, ValueError, KeyError):
-            reports = (self._environment.state / descriptions.REPORTS).read_text(encoding="utf-8")
-            return list(json.loads(reports)[self._app]["queues"])
-        return []
+        reports = files.json_or_empty(self._environment.state / descriptions.REPORTS)
+        return list(reports.get(self._app, {}).get("queues", ()))
 
     def choose(self, own: AsItIs, report: Report) -> tuple[AsItIs, Choice]:
         """Choose the project's broker and result backend from its worker's `report`, and save them for other

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 import json
 import uuid
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 
+from ansible_collections.rabbitry.stack.plugins.module_utils import from_json
 from ansible_collections.rabbitry.stack.plugins.module_utils.redis.keys import CALL, CALL_KEPT, CALL_MARK
 
 from rabbitry.servers.clients import Clients
@@ -69,10 +70,7 @@ def _text(data: bytes | str) -> str:
 
 
 def _outcome(data: bytes | str | None) -> Outcome | None:
-    known = {field.name for field in fields(Outcome)}
-    return (
-        Outcome(**{key: value for key, value in json.loads(data).items() if key in known}) if data else None
-    )
+    return from_json.read(Outcome, json.loads(data)) if data else None
 
 
 def format_value(value: object) -> str:
