@@ -32,6 +32,8 @@ OF_BUILD = re.compile(
     r"\S+-dev(el)?|build-\w+|gcc|g\+\+|make|pkg-?conf\w*|netcat\S*|bash|ca-certificates|curl|wget|libpq5?"
     r"|uv|poetry\S*|pipenv|wheel|setuptools|pip|install|add"
 )
+# Wrappers of a command that watch it, or give it variables.
+AGENT = re.compile("newrelic|ddtrace|opentel|doppler")
 # Options of a worker that only concern its name and its output.
 OF_OUTPUT = re.compile(r"-[lnEf]|--(log\w+|hostname|pidfile|(task-)?events|detach|without-\w+)")
 # Containers whose work the stack does, or for which it asks an address.
@@ -44,24 +46,20 @@ def rows(layout: Layout, taken: Taken) -> Iterator[str]:
     known = {(command.where, command.words) for command in taken}
     commands = [*(image.build if image else ()), *(worker.process.commands if worker else ())]
     others = [title(one).text for one in commands if (one.where, one.words) not in known and matters(one)]
-    others += (
-        filter(re.compile("newrelic|ddtrace|opentel|doppler").match, worker.command.wrappers)
-        if worker
-        else ()
-    )
-    options = worker.command.pairs() if worker else ()
-    lacking = (name for name, _ in options if worker and name not in taken.get(worker.command, ()))
-    together = layout.deployments.together(worker.process) if worker else []
-    for words, names in (
-        ("not run", others),
-        ("the worker lacks", [name for name in lacking if not OF_OUTPUT.fullmatch(name)]),
-        ("no service for", [one.name.text for one in together if _is_unserved(one, known)]),
-    ):
-        yield from [f"{words}: {some_names(dict.fromkeys(names))}"] if names else []
-    if worker and worker.process.volumes:
+    others += filter(AGENT.match, worker.command.wrappers if worker else ())
+    if others:
+        yield f"not run: {some_names(dict.fromkeys(others))}"
+    if not worker:
+        return
+    lacking = (name for name, _ in worker.command.pairs() if name not in taken.get(worker.command, ()))
+    if options := dict.fromkeys(name for name in lacking if not OF_OUTPUT.fullmatch(name)):
+        yield f"the worker lacks: {some_names(options)}"
+    together = layout.deployments.together(worker.process)
+    if unserved := dict.fromkeys(one.name.text for one in together if _is_unserved(one, known)):
+        yield f"no service for: {some_names(unserved)}"
+    if worker.process.volumes:
         yield f"no volume at {some(volume.text for volume in worker.process.volumes)}"
-    if worker and worker.process.unread:
-        places = dict.fromkeys(key.where for key in worker.process.unread)
+    if places := dict.fromkeys(key.where for key in worker.process.unread):
         yield f"no variables from the file that {some(places)} names"
 
 

@@ -304,10 +304,8 @@ def imported(tree: ast.Module) -> Iterator[tuple[str, int]]:
 
 
 def texts(tree: ast.Module) -> Iterator[str]:
-    """All text constants that are evaluated when a module is imported."""
-    for node in at_import(tree.body):
-        if isinstance(node, ast.Constant) and isinstance(node.value, str):
-            yield node.value
+    """All text constants that are evaluated when a module is imported, except empty ones."""
+    return filter(None, map(text_of, at_import(tree.body)))
 
 
 def table(document: object, *keys: str) -> dict[str, Any]:
