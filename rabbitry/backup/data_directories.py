@@ -133,11 +133,6 @@ def place(host: str, app: str, hosts_then: Sequence[str], live: Sequence[Folder]
     return next((one for one in live if one.app and (one.host.name, one.app.name) == (wanted, app)), None)
 
 
-def load(changes: Sequence[Change]) -> None:
-    """Unpack the backup's archives into the data directories; call this within `stopped`."""
-    host_folders.run("unpack", [(change.target, change.file) for change in changes])
-
-
 @contextlib.contextmanager
 def stopped(environment: Environment, stack: Stack, folders: Sequence[Folder]) -> Iterator[None]:
     """Stop the services that may use these directories, until the block ends. Workers finish their tasks."""

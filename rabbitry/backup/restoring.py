@@ -18,7 +18,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.backup.folder impor
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import counted, some_names
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.restore import Parts, names
 
-from rabbitry.backup import beat_schedule, data_directories, definitions, making, redis_keys
+from rabbitry.backup import beat_schedule, data_directories, definitions, host_folders, making, redis_keys
 from rabbitry.backup.archive import Backup
 from rabbitry.backup.shares import Shares
 from rabbitry.errors import StackError
@@ -178,7 +178,7 @@ class Restoring:
         return place
 
     def load(self, progress: Progress) -> None:
-        """Write the backup's RabbitMQ definitions, Redis keys and data files into the stack."""
+        """Write the backup's RabbitMQ definitions, Redis keys and data files; call it within `quiet`."""
         if self.broker.added or self.broker.replaced or self.broker.restored:
             with progress.step("Definitions") as phase:
                 # Somebody may have changed the broker while the question waited.
@@ -193,7 +193,7 @@ class Restoring:
             phase.changed = sum(of_db.added + of_db.replaced for of_db in written)
         if self.data.changes:
             with progress.step("Data directory") as phase:
-                data_directories.load(self.data.changes)
+                host_folders.run("unpack", [(change.target, change.file) for change in self.data.changes])
                 phase.changed = sum(len(change.added) + len(change.replaced) for change in self.data.changes)
 
     def resume_beat(self, progress: Progress) -> None:
