@@ -47,10 +47,8 @@ class Task:
     @property
     def signature(self) -> str:
         """The task's parameters as Python writes them: `(x, y=1, *, loud: bool = False)`."""
-        kinds, parts = (
-            [parameter.kind for parameter in self.parameters],
-            [str(parameter) for parameter in self.parameters],
-        )
+        kinds = [parameter.kind for parameter in self.parameters]
+        parts = [str(parameter) for parameter in self.parameters]
         if "KEYWORD_ONLY" in kinds and "VAR_POSITIONAL" not in kinds:
             parts.insert(kinds.index("KEYWORD_ONLY"), "*")
         if number := kinds.count("POSITIONAL_ONLY"):
@@ -60,16 +58,12 @@ class Task:
     def takes_text(self, where: int | str) -> bool:
         """Whether the argument at this place, or with this name, is meant to be a text."""
         if isinstance(where, int):
-            own, rest = (
-                [parameter for parameter in self.parameters if parameter.kind in POSITIONAL][where:],
-                "VAR_POSITIONAL",
-            )
+            own = [parameter for parameter in self.parameters if parameter.kind in POSITIONAL][where:]
         else:
-            own, rest = [parameter for parameter in self.parameters if parameter.name == where], "VAR_KEYWORD"
-        return next(
-            (parameter.is_text for parameter in (*own, *(p for p in self.parameters if p.kind == rest))),
-            False,
-        )
+            own = [parameter for parameter in self.parameters if parameter.name == where]
+        rest = "VAR_POSITIONAL" if isinstance(where, int) else "VAR_KEYWORD"
+        own += [parameter for parameter in self.parameters if parameter.kind == rest]
+        return bool(own) and own[0].is_text
 
 
 @dataclass(frozen=True)

@@ -23,10 +23,8 @@ def known(environment: Environment, kind: Kind) -> dict[str, list[str]]:
     """Return each application's known task names or schedule entries, from files on this machine: those of
     its release, and those that `call` or `schedule` saw last.
     """
-    seen, reports = (
-        files.json_or_empty(environment.state / SEEN),
-        files.json_or_empty(environment.state / REPORTS),
-    )
+    seen = files.json_or_empty(environment.state / SEEN)
+    reports = files.json_or_empty(environment.state / REPORTS)
     return {
         app: sorted({*seen.get(app, {}).get(kind, ()), *reports.get(app, {}).get("report", {}).get(kind, ())})
         for app in {**reports, **seen}

@@ -103,10 +103,8 @@ class Question:
         report.note("\n".join([f"{first} {_installs(kinds, is_contained=is_contained)}", *more]))
         if self.is_agreed or report.confirm("Install them?" if kinds[1:] else "Install it?"):
             return
-        again, other = (
-            programs.typed_command(),
-            "" if is_contained else "   # or `--on compose`, for containers",
-        )
+        again = programs.typed_command()
+        other = "" if is_contained else "   # or `--on compose`, for containers"
         hint = " && ".join([*starts.values(), again]) if starts else f"{again} --yes{other}"
         raise StackError("nothing was installed", hint)
 

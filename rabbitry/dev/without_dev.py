@@ -42,10 +42,8 @@ def choose_addresses(environment: Environment, stack: Stack, *, builds: bool = F
             workers = [command for command in own.commands() if command.is_worker][:1]
             if not workers:
                 break
-            processes, deadline = (
-                Processes([], Log(), lambda line: None),
-                time.monotonic() + first_worker.DEADLINE,
-            )
+            processes = Processes([], Log(), lambda line: None)
+            deadline = time.monotonic() + first_worker.DEADLINE
             (worker,) = processes.replace(workers)
             try:
                 while not (report := first_worker.take_report(own)):

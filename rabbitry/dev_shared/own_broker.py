@@ -62,10 +62,8 @@ class Address:
     def url(self) -> str:
         """The address as a URL that leaves out no part, and has no options."""
         user, password = quote(self.user, safe=""), quote(self.password, safe="")
-        login, host = (
-            f"{user}:{password}@" if password else "",
-            f"[{self.host}]" if ":" in self.host else self.host,
-        )
+        login = f"{user}:{password}@" if password else ""
+        host = f"[{self.host}]" if ":" in self.host else self.host
         return f"{self.kind}://{login}{host}:{self.port}/{quote(self.place, safe='')}"
 
     @property

@@ -68,10 +68,8 @@ def from_hosts(environment: Environment, *, tries_tools: bool = False) -> StackE
         "stack": json.loads(environment.stack.read_text(encoding="utf-8")),
         "evidence": list(answers.values()),
     }
-    evidence, others = (
-        [Evidence.from_data(answer) for answer in answers.values()],
-        scope.other_apps(environment, stack),
-    )
+    evidence = [Evidence.from_data(answer) for answer in answers.values()]
+    others = scope.other_apps(environment, stack)
     return StackEvidence(stack.without_apps(others), evidence, faults, document, others)
 
 

@@ -124,10 +124,8 @@ class AppSection:
         )
 
     def _failures(self) -> Iterator[Html]:
-        shown, latest = (
-            self.work.failure_table(),
-            {task.task: task.failure for task in self.work.tasks if task.failure},
-        )
+        shown = self.work.failure_table()
+        latest = {task.task: task.failure for task in self.work.tasks if task.failure}
         messages = {
             task: joined(self._link("Flower", f"task/{quote(failure.id, safe='')}"), failure.message)
             for task, failure in latest.items()

@@ -181,10 +181,8 @@ class Chart:
             x, label = f"{place:.2f}%", ""
             if mark.label and labelled - place >= LABEL:
                 anchor = "end" if place > 92 else "start" if place < 4 else "middle"
-                labelled, label = (
-                    place,
-                    f'<text x="{x}" y="-11" text-anchor="{anchor}">{escape(mark.label)}</text>',
-                )
+                label = f'<text x="{x}" y="-11" text-anchor="{anchor}">{escape(mark.label)}</text>'
+                labelled = place
             yield (
                 f'<g class="mark{" taken-back" if mark.is_failed else ""}"><title>{escape(mark.text)}</title>'
                 f'<line x1="{x}" x2="{x}" y1="-3" y2="100%"/><circle cx="{x}" cy="-3" r="3"/>{label}</g>'

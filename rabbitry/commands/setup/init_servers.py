@@ -50,10 +50,8 @@ def add_environment(folder: Path, name: str, hosts: Sequence[str], versions: str
     """
     environment = of_servers(folder, name)
     named = _checked(environment, hosts)
-    project, settings = (
-        as_it_works(folder, own_settings.project_in(folder)),
-        environment.root / projects.SETTINGS,
-    )
+    project = as_it_works(folder, own_settings.project_in(folder))
+    settings = environment.root / projects.SETTINGS
     needs, is_described = comparison.needs_of(project), own_settings.describes_release(settings)
     if not is_described and "stack_app_packages" not in own_settings.stated(settings):
         needs = comparison.install_programs(project, needs)
