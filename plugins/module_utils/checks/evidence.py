@@ -16,7 +16,7 @@ from ..facts.sections.redis import Lock, RedisAnswer, RedisDetails
 from ..facts.sections.services import Certificates, DailyBackup, FlowerAnswer, Process, Pulse, ServiceState
 from ..facts.sections.status import Status
 from ..facts.sections.work import Tick, Work
-from ..in_application.fact_types import AppFacts
+from ..in_application.fact_types import AppFacts, Project
 from ..messages.durations import running_for
 from ..records.ledger_entry import CLOSED, Difference
 from ..services import out_of_service, resting
@@ -123,6 +123,11 @@ class Evidence:
     def app(self) -> AppFacts:
         """The facts from importing the application that is being checked; only `fault` if that gave none."""
         return self.apps.get(self.app_name) or AppFacts()
+
+    @property
+    def project(self) -> Project:
+        """What that import showed about the application's code; empty if it showed nothing."""
+        return self.app.project or Project()
 
     @property
     def has_app_facts(self) -> bool:

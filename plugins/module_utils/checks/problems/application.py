@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from dataclasses import replace
 
-from ...in_application.fact_types import Project, UnknownTask
+from ...in_application.fact_types import UnknownTask
 from ...messages.phrases import shortened
 from ...redis.databases import own_database
 from ...releases.refusals import address_fault, left_behind_fault
@@ -52,11 +51,13 @@ PLACES = {
 }
 
 
-def _first(sentences: Sequence[str], remedy: str) -> Finding:
+def _first(sentences: Sequence[str], remedy: str, why: str = "") -> Finding | None:
     """Combine `sentences` on problems of one kind into one finding: the first is its message, the others are
-    its evidence, and `remedy` is its command.
+    its evidence, and `remedy` is its command. None without a sentence.
     """
-    return Finding(sentences[0], tuple(shortened(sentences[1:])), command=remedy)
+    return (
+        Finding(sentences[0], tuple(shortened(sentences[1:])), command=remedy, why=why) if sentences else None
+    )
 
 
 def _importing(modules: Sequence[str]) -> str:
@@ -79,9 +80,9 @@ def no_tasks(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def unknown_task(stack: Stack, evidence: Evidence) -> Finding | None:
     """The schedule, beat's table or a route names a task that no worker has."""
-    project = evidence.app.project
-    unknown = [task for task in project.unknown if _is_lost(stack, evidence, task)] if project else []
-    if not project or not unknown:
+    project = evidence.project
+    unknown = [task for task in project.unknown if _is_lost(stack, evidence, task)]
+    if not unknown:
         return None
     places = [PLACES[task["kind"]].format(name=task["name"], task=task["task"]) for task in unknown]
     sentences = [f"{place}, which `{stack.app.module}` does not have" for place in places]
@@ -113,8 +114,7 @@ def _is_lost(stack: Stack, evidence: Evidence, task: UnknownTask) -> bool:
 
 def eager(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application has `task_always_eager` on, so its tasks run in the sender and never reach a worker."""
-    project = evidence.app.project
-    if not project or not project.is_eager:
+    if not evidence.project.is_eager:
         return None
     return Finding(
         f"`{stack.app.module}` has `task_always_eager` turned on, so its tasks never reach a worker"
@@ -125,8 +125,7 @@ def task_never_runs(stack: Stack, evidence: Evidence) -> Finding | None:
     """A task's code can never run, because it is a coroutine or a generator, or its `self` does not fit
     `bind`.
     """
-    project = evidence.app.project
-    defects = {task: DEFECTS[kind] for task, kind in project.defects.items()} if project else {}
+    defects = {task: DEFECTS[kind] for task, kind in evidence.project.defects.items()}
     if not defects:
         return None
     sentences = [f"the task `{task}` can never run: {wrong}" for task, (wrong, _) in defects.items()]
@@ -135,9 +134,7 @@ def task_never_runs(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def rate_limit(stack: Stack, evidence: Evidence) -> Finding | None:
     """Tasks that wait for their rate limit fill a worker's prefetch, so that it takes no others."""
-    project = evidence.app.project
-    if not project:
-        return None
+    project = evidence.project
     held: dict[str, tuple[Worker, str]] = {}
     for worker in stack.app.workers:
         tasks = [task for task, queue in project.routes.items() if queue in worker.queues]
@@ -158,9 +155,7 @@ def rate_limit(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def long_countdown(stack: Stack, evidence: Evidence) -> Finding | None:
     """The code has a countdown that is longer than RabbitMQ lets a worker hold a task."""
-    project = evidence.app.project
-    if not project:
-        return None
+    project = evidence.project
     seconds = math.ceil(project.countdown)
     has = f"{project.countdown_file} sends a task with a countdown of {seconds} s"
     timeout = stack.app.consumer_timeout
@@ -192,8 +187,7 @@ def full_of_countdowns(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def table_unused(stack: Stack, evidence: Evidence) -> Finding | None:
     """The project has django-celery-beat, but beat uses another scheduler and ignores its periodic tasks."""
-    project = evidence.app.project
-    if not project or not project.is_table_unused or not stack.app.beat:
+    if not evidence.project.is_table_unused or not stack.app.beat:
         return None
     return Finding(
         f"`{stack.app.module}` has django-celery-beat installed but uses another scheduler, so the periodic "
@@ -205,9 +199,7 @@ def pool_setting(stack: Stack, evidence: Evidence) -> Finding | None:
     """A worker's pool ignores a time or process limit of the application, or the memory limit is
     too small.
     """
-    project = evidence.app.project
-    if not project:
-        return None
+    project = evidence.project
     found: dict[str, str] = {}
     for worker in stack.app.workers:
         for task, options in project.pool_options.items():
@@ -225,29 +217,28 @@ def pool_setting(stack: Stack, evidence: Evidence) -> Finding | None:
                 f"`{stack.app.module}` uses at startup, so every task gets a new process"
             )
             found[sentence] = "write it in KiB: 512 MiB are `worker_max_memory_per_child = 524288`"
-    return _first(list(found), next(iter(found.values()))) if found else None
+    return _first(list(found), next(iter(found.values()), ""))
 
 
 def solo_heartbeat(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's `broker_heartbeat` makes RabbitMQ deliver the long task of a solo worker again."""
-    project = evidence.app.project
-    if not project or not stack.has_amqp:
+    if not stack.has_amqp:
         return None
     sentences = [
         f"`{task}` is redelivered again and again if it runs longer than twice `broker_heartbeat`: the pool "
         f"`solo` of the worker `{worker.name}` sends no heartbeat during a task"
         for worker in stack.app.workers
-        for task in project.need_heartbeat
-        if worker.pool == "solo" and project.routes.get(task) in worker.queues
+        for task in evidence.project.need_heartbeat
+        if worker.pool == "solo" and evidence.project.routes.get(task) in worker.queues
     ]
     remedy = "remove `broker_heartbeat` from the application's settings, or set it to 0"
-    return _first(list(dict.fromkeys(sentences)), remedy) if sentences else None
+    return _first(list(dict.fromkeys(sentences)), remedy)
 
 
 def bad_entry(stack: Stack, evidence: Evidence) -> Finding | None:
     """A schedule entry has arguments that its task refuses or an hour and no minute, or is never added."""
-    project = evidence.app.project
-    if not project or not project.bad_entries or not stack.app.beat:
+    project = evidence.project
+    if not project.bad_entries or not stack.app.beat:
         return None
     sentences = [BAD_ENTRIES[entry["kind"]][0].format(**entry) for entry in project.bad_entries]
     return _first(sentences, BAD_ENTRIES[project.bad_entries[0]["kind"]][1])
@@ -255,13 +246,13 @@ def bad_entry(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def shared_cache(stack: Stack, evidence: Evidence) -> Finding | None:
     """A cache has the Redis database of the tasks or of their results, and clearing it empties that."""
-    project, app = evidence.app.project, stack.app
+    app = stack.app
     held = {str(app.broker_db): "waiting tasks"} if not stack.has_amqp else {}
     held[str(app.db)] = "results, unfinished chords and Rabbitry's records"
     sentences = [
         f"the cache `{address['name']}` of `{app.module}` shares Redis database {address['database']} "
         f"with {held[address['database']]}: clearing the cache deletes them"
-        for address in (project.addresses if project else ())
+        for address in evidence.project.addresses
         if address["is_of_stack"] and address["database"] in held and "cache" in address["name"].lower()
     ]
     if not sentences:
@@ -277,19 +268,18 @@ def shared_cache(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def address_unusable(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application cannot connect or log in to a database, cache or Redis that its settings name."""
-    project = evidence.app.project
-    failed = [address for address in project.addresses if address["error"]] if project else []
+    failed = [address for address in evidence.project.addresses if address["error"]]
     faults = [address_fault(stack.app.module, address) for address in failed]
     if not faults:
         return None
-    found = _first([fault.message for fault in faults], faults[0].hint)
-    return replace(found, why="the database is down, or refuses it") if "remedy" in failed[0] else found
+    why = "the database is down, or refuses it" if "remedy" in failed[0] else ""
+    return _first([fault.message for fault in faults], faults[0].hint, why)
 
 
 def left_behind(stack: Stack, evidence: Evidence) -> Finding | None:
     """Tasks wait at the project's own address of its broker, and the workers have another one."""
-    project = evidence.app.project
-    if not project or not project.left_behind:
+    project = evidence.project
+    if not project.left_behind:
         return None
     return Finding(left_behind_fault(stack.app.module, project.old_broker, project.left_behind).message)
 
@@ -297,20 +287,20 @@ def left_behind(stack: Stack, evidence: Evidence) -> Finding | None:
 def variable_replaced(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application's import replaces variables that the stack sets."""
     names: dict[str, list[str]] = {}
-    for name, file in (evidence.app.project or Project()).replaced_variables.items():
+    for name, file in evidence.project.replaced_variables.items():
         names.setdefault(file, []).append(f"`{name}`")
     sentences = [
         f"`{file}` overrides variables that the stack sets for `{stack.app.module}`: {', '.join(its)}"
         for file, its in names.items()
     ]
     remedy = "load that file without `override`, or name it in `stack_app_exclude`, then: ./inv deploy"
-    return _first(sentences, remedy) if sentences else None
+    return _first(sentences, remedy)
 
 
 def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
     """The application uses another database than the one that the stack gives it."""
-    project, app = evidence.app.project, stack.app
-    if project and project.other_database:
+    project, app = evidence.project, stack.app
+    if project.other_database:
         return Finding(
             f"`{app.module}` uses the database `{project.other_database}`, and not that of DATABASE_URL",
             command=(
@@ -326,8 +316,8 @@ def foreign_database(stack: Stack, evidence: Evidence) -> Finding | None:
     sentences = [
         f"`{address['name']}` of `{app.module}` uses database {address['database']} of the stack's Redis, "
         f"which is meant for another application; this one has database {app.db}"
-        for address in (project.addresses if project else ())
+        for address in project.addresses
         if address["is_of_stack"] and address["kind"] == "Redis" and address["database"] in map(str, theirs)
     ]
     remedy = "give it `{{ stack_app_redis_url }}` in `stack_app_environment`, which has its own database"
-    return _first(sentences, remedy) if sentences else None
+    return _first(sentences, remedy)
