@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -159,9 +159,5 @@ def _merged_policy(app: App, theirs: Policy, ours: Policy, queues: Sequence[Queu
 
 def _lines(entries: Sequence[Mapping[str, Any]]) -> str:
     """Write policies as the inventory's lines for `stack_policies`, in JSON: Python on hosts has no YAML."""
-
-    def lines() -> Iterator[str]:
-        yield "stack_policies:   # add this to your existing entries"
-        yield from (f"  - {json.dumps(entry, ensure_ascii=False)}" for entry in entries)
-
-    return "\n".join(lines())
+    lines = (f"  - {json.dumps(entry, ensure_ascii=False)}" for entry in entries)
+    return "\n".join(["stack_policies:   # add this to your existing entries", *lines])

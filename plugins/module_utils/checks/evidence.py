@@ -215,10 +215,6 @@ class Evidence:
             return f"{service} reports that it is not healthy"
         return "" if self.flower_page else answer.fault
 
-    def idle(self, vhost: str, queue: str) -> float:
-        """Seconds in which a queue's workers have ended no task while others wait, as the watcher counted."""
-        return self.status.queue_history.idle.get(vhost, {}).get(queue, 0.0)
-
     def work(self, app: App) -> Work:
         """An application's task statistics and schedule; empty if they were not read."""
         return self.status.work.get(app.name) or Work()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from urllib.parse import quote
 
 from ..stack.model import BROKER, Stack
@@ -42,11 +42,9 @@ def judge(stack: Stack, objects: BrokerObjects) -> list[Finding]:
         Finding(f"no binding routes {what} to {queue_phrase(names)} {place}: they are lost", command=declare)
         for what, names in lost.items()
     ]
-    if holding := [
-        level
-        for level in _levels_without_binding(router)
-        if app.queue_type == "quorum" and level in objects.queues
-    ]:
+    levels = [f"{DELAYED}{number}" for number in range(LEVELS) if app.queue_type == "quorum"]
+    unbound = (level for level in levels if level not in router.routes(level, "1." * LEVELS + "key"))
+    if holding := [level for level in unbound if level in objects.queues]:
         faults.append(
             Finding(
                 f"no binding routes messages to {queue_phrase(holding)} {place}: tasks with a countdown are "
@@ -120,12 +118,6 @@ def matches(pattern: Sequence[str], words: Sequence[str]) -> bool:
         return False
     rest = pattern[cut + 1 :]
     return not rest or any(matches(rest, words[start:]) for start in range(cut, len(words) + 1))
-
-
-def _levels_without_binding(router: Router) -> Iterator[str]:
-    for level in (f"{DELAYED}{number}" for number in range(LEVELS)):
-        if level not in router.routes(level, "1." * LEVELS + "key"):
-            yield level
 
 
 def _culprit(route: Route) -> Binding:

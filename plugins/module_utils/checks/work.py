@@ -12,11 +12,6 @@ def dead_letters(app: App, evidence: Evidence) -> int:
     return queue.ready + queue.unacknowledged if queue else 0
 
 
-def new_dead_letters(app: App, evidence: Evidence) -> int:
-    """How many dead letters the watcher has seen come in the last minutes."""
-    return evidence.status.queue_history.new_dead_letters.get(app.vhost, 0)
-
-
 def releases(app: App, evidence: Evidence) -> dict[str, str]:
     """The application's release in use on each host that the evidence knows about, by host name."""
     in_use = evidence.status.in_use

@@ -139,7 +139,7 @@ def _hangs(worker: Worker, evidence: Evidence) -> Finding | None:
 def _ends_no_task(stack: Stack, worker: Worker, evidence: Evidence) -> Finding | None:
     name = worker.service
     for queue in worker.queues if evidence.runs(name) else ():
-        idle = evidence.idle(stack.app.vhost, queue)
+        idle = evidence.status.queue_history.idle.get(stack.app.vhost, {}).get(queue, 0.0)
         if idle > stack.app.longest_task + TASK_MARGIN:
             wrong = (
                 f"`{name}` holds tasks of the queue `{queue}`, and none has finished for {idle / 60:.0f} min"

@@ -32,7 +32,8 @@ def dead_letters(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def new_dead_letters(stack: Stack, evidence: Evidence) -> Finding | None:
     """New dead letters have arrived within the last minutes, according to the watcher's samples."""
-    count = min(work.new_dead_letters(stack.app, evidence), work.dead_letters(stack.app, evidence))
+    seen = evidence.status.queue_history.new_dead_letters.get(stack.app.vhost, 0)
+    count = min(seen, work.dead_letters(stack.app, evidence))
     if count < stack.alerts.new_dead_letters or not _is_judged(stack, evidence):
         return None
     tasks = "1 new dead letter" if count == 1 else f"{count:,} new dead letters"

@@ -78,16 +78,17 @@ def command_not_found(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def changed_by_hand(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A file, service or setting was changed since `up`, whether that does harm or not."""
-    groups = {} if _is_unfinished(evidence) else by_subject(_changes(evidence))
+    # While a run is unfinished, `unfinished_run` reports the changes.
+    changes = [] if evidence.facts.run else _changes(evidence)
     return [
-        Finding(lines[0], _first_lines(lines[1:]), subject=name, command=remedy(_changes(evidence), lines))
-        for name, lines in groups.items()
+        Finding(lines[0], _first_lines(lines[1:]), subject=name, command=remedy(changes, lines))
+        for name, lines in by_subject(changes).items()
     ]
 
 
 def files_damaged(stack: Stack, evidence: Evidence) -> list[Finding]:
     """A service fails, and a file or package that it needs is missing, or has a wrong owner or mode."""
-    changes = [] if _is_unfinished(evidence) else _changes(evidence)
+    changes = [] if evidence.facts.run else _changes(evidence)
     found = []
     for name in filter(evidence.fails, evidence.services):
         damage = filter(is_damage, of_service(changes, name, evidence.services))
@@ -139,20 +140,11 @@ def in_maintenance(stack: Stack, evidence: Evidence) -> Finding | None:
 
 def _changes(evidence: Evidence) -> list[Difference]:
     """The changes on the host since `up`, except stopped services, which other checks report."""
-    return [one for one in evidence.differences if not _is_stopped(one)]
+    return [one for one in evidence.differences if one["kind"] != "service" or NOT_RUNNING not in one["why"]]
 
 
 def _first_lines(lines: list[str]) -> tuple[str, ...]:
     return tuple(shortened(lines, MOST_LINES))
-
-
-def _is_unfinished(evidence: Evidence) -> bool:
-    """Whether a command such as `up` has begun to change this host and has not finished."""
-    return bool(evidence.facts.run)
-
-
-def _is_stopped(change: Difference) -> bool:
-    return bool(change["kind"] == "service" and NOT_RUNNING in change["why"])
 
 
 def daemon_as_root(stack: Stack, evidence: Evidence) -> Finding | None:

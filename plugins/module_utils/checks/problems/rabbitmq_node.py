@@ -67,7 +67,7 @@ def resource_alarm(stack: Stack, evidence: Evidence) -> list[Finding]:
             subject=f"{node.name} disk",
             harmless=True,
             patience=LONG,
-            command=_free_disk(_host_of(stack, node)),
+            command=_free_disk(_host_of(stack, node.name)),
         )
         for node in nodes
         if node.disk_free_limit <= node.disk_free < LITTLE_DISK * node.disk_free_limit
@@ -79,7 +79,7 @@ def _alarm(stack: Stack, alarm: str, nodes: Sequence[Node]) -> Finding:
     # The health check and the node's flag have different words for the disk.
     kind = alarm.split()[0]
     raising = [node for node in nodes if any(name.startswith(kind) for name in node.alarms)]
-    hosts = " and ".join(_host_of(stack, node) for node in raising)
+    hosts = " and ".join(_host_of(stack, node.name) for node in raising)
     where = f" on {hosts}" if hosts and max(len(nodes), len(stack.brokers)) > 1 else ""
     return Finding(
         f"RabbitMQ{where} has raised its {alarm} alarm and blocks "
@@ -101,11 +101,11 @@ def _free_disk(hosts: str) -> str:
     return f"df -h   # free space on {hosts or 'the host of RabbitMQ'}"
 
 
-def _host_of(stack: Stack, node: Node) -> str:
+def _host_of(stack: Stack, node: str) -> str:
     """The inventory's name of the host that runs a RabbitMQ node; for a managed broker, the node's
     own name.
     """
-    return next((broker.amqp.on for broker in stack.brokers if broker.node == node.name), node.name)
+    return next((broker.amqp.on for broker in stack.brokers if broker.node == node), node)
 
 
 def _at_limit(alarm: str, nodes: Sequence[Node]) -> str:
@@ -183,8 +183,7 @@ def _lasting_split(stack: Stack, apart: Sequence[tuple[str, str]]) -> Finding:
     names = [name for pair in apart for name in reversed(pair)]
     smaller = max(names, key=names.count)
     others = sorted({name for pair in apart if smaller in pair for name in pair} - {smaller})
-    host = next((broker.amqp.on for broker in stack.brokers if broker.node == smaller), smaller)
-    restart = f"sudo rabbitmqctl stop_app && sudo rabbitmqctl start_app   # on {host}"
+    restart = f"sudo rabbitmqctl stop_app && sudo rabbitmqctl start_app   # on {_host_of(stack, smaller)}"
     return Finding(
         f"`{smaller}` and {', '.join(others)} are separated by a network partition",
         why="the nodes went on without each other, and stay split until the smaller side restarts",
