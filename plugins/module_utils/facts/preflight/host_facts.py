@@ -6,14 +6,13 @@ import os
 import platform
 import sys
 import time
-from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import cast
 
 from ...arguments.probe import ARGUMENTS as DOCUMENTED
 from ...arguments.spec import defaults, extended
-from ...host import machine, synchronous
+from ...host import files, machine, synchronous
 from ...host.accounts import name_of_id
 from ...host.layout import HERE
 from ...host.ports import Listener, clients_of, listeners
@@ -23,20 +22,14 @@ from ...rabbitmq.deprecated_features import LINES
 from ...records.ledger_entry import CLOSED
 from ...services import resting
 from . import foreign_servers, network, peers
-from .answer import AppOnHost, Cookie, DatabaseFault, ForeignServer, HostFacts, LedgerFacts, ManagedFault
-from .request import AppRequest, AppUrl, FormerBrokers, ManagedServers, ProbeRequest
+from .answer import Cookie, ForeignServer, HostFacts, LedgerFacts, PackageVersions
+from .request import ProbeRequest
 
 LEDGERS = f"{HERE.state}/ledger"
 # The oldest Python for our modules on hosts. Only the probe also runs on older ones, so that preflight can
 # report them.
 PYTHON = (3, 11)
 ARGUMENTS = extended(DOCUMENTED, ledgers={"default": LEDGERS})
-
-
-def _permits_deprecated() -> bool:
-    with suppress(OSError):
-        return LINES[-1].encode() in Path(f"{HERE.prefix}/etc/rabbitmq/rabbitmq.conf").read_bytes()
-    return False
 
 
 def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True) -> HostFacts:
@@ -49,16 +42,21 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
     started = time.monotonic()
     arguments = cast(ProbeRequest, {**defaults(ARGUMENTS), **params})
     root = Path("/")
-    available = upgrades(check) if arguments["upgrades"] else {}
+    available = {}
+    if arguments["upgrades"] and sys.version_info >= PYTHON:
+        from ...packages.upgrades import upgrades
+
+        available = upgrades(check)
     packages = versions.versions(root, arguments["packages"]) | available
     own_name, data = machine.host_name(), arguments["broker_data"]
+    settings = Path(f"{HERE.prefix}/etc/rabbitmq/rabbitmq.conf")
     facts: HostFacts = {
         "os": machine.release(root),
         "uid": os.geteuid(),
         "user": name_of_id("user", os.geteuid()),
         "python": {"version": platform.python_version(), "executable": sys.executable},
         "container": machine.container(root),
-        "supervisor": supervisor(),
+        "supervisor": "",
         "cpus": os.cpu_count() or 1,
         "memory": machine.memory(root),
         "disks": machine.disks(list(dict.fromkeys([*HERE.disks, *(arguments["disks"] or [HERE.home])]))),
@@ -67,10 +65,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         "addresses": own_name["addresses"],
         "resolve_error": own_name["resolve_error"],
         "package_manager": versions.manager(root),
-        "packages": {
-            name: {"installed": found["installed"], "candidate": found["candidate"]}
-            for name, found in packages.items()
-        },
+        "packages": cast("dict[str, PackageVersions]", packages),
         "listeners": listeners(root),
         "clients": clients_of(arguments["closing"], root),
         "ours": [],
@@ -98,7 +93,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         "unrecorded": [],
         "data": {},
         "cookie": None,
-        "permits_deprecated": _permits_deprecated(),
+        "permits_deprecated": LINES[-1] in files.text_or_empty(settings),
         "needs_quorum": bool(data) and not synchronous.is_possible(Path(data)),
         "peers": peers.unreachable_peers(arguments["peers"]),
         "network": network.network(arguments["address"]),
@@ -107,11 +102,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
     }
     if sys.version_info >= PYTHON:
         add_ledger_facts(facts, Path(arguments["ledgers"]), arguments, is_quick=is_quick)
-        facts["applications"] = applications(arguments["applications"], arguments["mirrors"])
-        facts["databases"] = databases(arguments["databases"])
-        facts["managed"] = managed_faults(arguments["managed"])
-        facts["limits_memory"] = limits_memory()
-        facts["tasks_left"] = waiting_tasks(Path(arguments["ledgers"]), arguments["brokers"])
+        add_setup_facts(facts, arguments)
     ours = set(facts["ours"])
     # Without its ledgers, nobody can tell a host's foreign servers from ours.
     if not ours and any(one["kind"] == CLOSED for one in facts["drift"]):
@@ -163,61 +154,33 @@ def add_ledger_facts(facts: LedgerFacts, root: Path, given: ProbeRequest, *, is_
     facts.update(cast(LedgerFacts, found))
 
 
-def upgrades(check: bool) -> dict[str, dict[str, str]]:
-    """Fetch the package lists, and return {name: {installed, candidate}} with the versions of the stack's
-    packages; {} when Python is too old, which preflight reports.
+def add_setup_facts(facts: HostFacts, given: ProbeRequest) -> None:
+    """Add to `facts` what only a Python that runs our modules can find out: the supervisor, what the
+    applications have on this host, faults of their databases and of managed servers, and the tasks that wait
+    in former brokers. Code for a question that `given` does not ask is not loaded.
     """
-    if sys.version_info < PYTHON:
-        return {}
-    from ...packages import upgrades as found
+    from ...services import supervisor
+    from .found_on_host import inspect_application
 
-    return found.upgrades(check)
+    facts["supervisor"] = supervisor.detect()
+    facts["limits_memory"] = supervisor.control().limits_memory()
+    mirrors = {mirror["name"]: mirror["url"] for mirror in given["mirrors"]}
+    for request in given["applications"]:
+        name = request["name"]
+        facts["applications"][name] = inspect_application(request, mirrors.get(name, ""))
+    if given["databases"]:
+        from ...network.database_login import connection_fault
 
+        faults = {url["name"]: connection_fault(url["url"]) for url in given["databases"]}
+        facts["databases"] = {name: fault for name, fault in faults.items() if fault}
+    if given["managed"]:
+        from .managed_logins import login_faults
 
-def waiting_tasks(root: Path, asked: FormerBrokers | None) -> dict[str, dict[str, int]]:
-    """Count the tasks that wait in those brokers of this host that the request `asked` names, as {broker:
-    {queue: number}}; {} without a request. `root` is the directory of the ledgers.
-    """
-    if not asked:
-        return {}
-    from .tasks_left import tasks_left
+        facts["managed"] = login_faults(given["managed"])
+    if given["brokers"]:
+        from .tasks_left import tasks_left
 
-    return tasks_left(root, asked)
-
-
-def managed_faults(asked: ManagedServers | None) -> list[ManagedFault]:
-    """Log in to the managed (externally hosted) RabbitMQ and Redis whose addresses and logins are in `asked`,
-    and return what fails; [] when there are none.
-    """
-    if not asked:
-        return []
-    from . import managed_logins
-
-    return managed_logins.login_faults(asked)
-
-
-def applications(given: Iterable[AppRequest], mirrors: Iterable[AppUrl]) -> dict[str, AppOnHost]:
-    """Report the Python, directory, virtual environment and beat scheduler that each `given` application
-    already has on this host, by its name. `mirrors` are the URLs from which uv would download Python.
-    """
-    from . import found_on_host
-
-    urls = {mirror["name"]: mirror["url"] for mirror in mirrors}
-    return {
-        str(request["name"]): found_on_host.inspect_application(request, urls.get(request["name"], ""))
-        for request in given
-    }
-
-
-def databases(given: Sequence[AppUrl]) -> dict[str, DatabaseFault]:
-    """Connect to each application's database, and return {application: why it cannot be used} for those that
-    fail.
-    """
-    if not given:
-        return {}
-    from ...network import database_login as database
-
-    return {url["name"]: fault for url in given if (fault := database.connection_fault(url["url"]))}
+        facts["tasks_left"] = tasks_left(Path(given["ledgers"]), given["brokers"])
 
 
 def find_own_services(facts: HostFacts, root: Path, ledgers: Path) -> set[str]:
@@ -262,19 +225,3 @@ def set_services(
     for entry in sockets:
         service_pids = processes.ancestors(entry["pid"] or 0, table) & pids.keys() - {0}
         entry["service"] = next((pids[pid] for pid in service_pids), "")
-
-
-def limits_memory() -> bool:
-    """Whether the supervisor can enforce a service's `memory_limit`."""
-    from ...services.supervisor import control
-
-    return control().limits_memory()
-
-
-def supervisor() -> str:
-    """The supervisor for services: "systemd", "launchd" or "supervisord"; "" when Python is too old."""
-    if sys.version_info < PYTHON:
-        return ""
-    from ...services.supervisor import detect
-
-    return str(detect())
