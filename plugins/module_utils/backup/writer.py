@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from contextlib import closing
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
@@ -125,11 +126,9 @@ def _broker(api: Management) -> tuple[dict[str, Any], dict[str, int | None]]:
     """Read RabbitMQ's definitions and the number of messages in each queue that is not empty. The numbers are
     keyed by `vhost/queue`, with None for a queue that is down.
     """
-    try:
+    with closing(api):
         definitions = api.definitions()
         queues = queue_totals.queues(lambda path: api.request("GET", path))
-    finally:
-        api.close()
     waiting = {f"{queue['vhost']}/{queue['name']}": queue.get("messages") for queue in queues}
     return definitions, {name: count for name, count in waiting.items() if count != 0}
 

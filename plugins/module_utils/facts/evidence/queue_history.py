@@ -10,7 +10,7 @@ from __future__ import annotations
 import json
 from collections import deque
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import dataclass
 from itertools import takewhile
 from pathlib import Path
@@ -180,7 +180,7 @@ def _read_list(session: Session, key: str, newest: str) -> tuple[int, int, str]:
 def _in_rabbitmq(api: Management, queues: Sequence[Queue], now: float) -> dict[Place, Flow]:
     """Sample the queues through RabbitMQ's management API, except those for which it has no statistics."""
     flows = {}
-    try:
+    with closing(api):
         for queue in queues:
             answer = api.statistics(*_place(queue), "message_stats,messages_ready")
             if counters := answer.get("message_stats"):
@@ -188,8 +188,6 @@ def _in_rabbitmq(api: Management, queues: Sequence[Queue], now: float) -> dict[P
                 taken = sum(counters.get(name, 0) for name in ("ack", "deliver_no_ack", "get_no_ack"))
                 is_held = bool(queue.unacknowledged and queue.consumers)
                 flows[_place(queue)] = Flow(now, ready, counters.get("publish", 0), taken, is_held)
-    finally:
-        api.close()
     return flows
 
 

@@ -170,19 +170,13 @@ def objects(question: Question) -> dict[str, VhostObjects]:
 
 
 def login(
-    host: str,
-    port: int,
-    username: str,
-    password: str,
-    vhost: str,
-    timeout: float = TIMEOUT,
-    context: ssl.SSLContext | None = None,
+    host: str, port: int, username: str, password: str, vhost: str, context: ssl.SSLContext | None = None
 ) -> Login:
     """Try to log in by AMQP. A failure is returned, not raised: `code` is 0 for success, -1 for a network
     error, and else AMQP's code.
     """
     try:
-        amqp.Connection(host, port, username, password, vhost, timeout, context).close()
+        amqp.Connection(host, port, username, password, vhost, TIMEOUT, context).close()
     except amqp.AmqpError as error:
         return Login(username, vhost, error.code, str(error))
     except OSError as error:

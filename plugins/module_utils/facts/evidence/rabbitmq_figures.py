@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from contextlib import suppress
+from contextlib import closing, suppress
 from dataclasses import replace
 from typing import Any
 from urllib.parse import quote
@@ -45,7 +45,7 @@ class PortClosed(NoAnswer):
 
 
 def by_api(
-    api: management_api.Management,
+    api: Management,
     vhosts: Collection[str],
     apps: Sequence[App] = (),
     connect: Callable[[str], Connection] | None = None,
@@ -73,7 +73,7 @@ def by_api(
                 raise PortClosed(f"the management API refuses connections at {place}") from None
             raise NoAnswer(f"the management API does not answer at {place}: {cause}") from error
 
-    try:
+    with closing(api):
         overview, nodes = get("overview"), get("nodes")
         # LavinMQ has no health checks.
         health = get("health/checks/alarms", 503, 404)
@@ -89,8 +89,6 @@ def by_api(
         shown = [queue_figures(queue, counts) for queue in queues if _is_listed(queue)]
         _classify(api, shown, queues, apps)
         _weigh_dead_letters(api, shown, apps)
-    finally:
-        api.close()
     return BrokerAnswer(
         versions={name: overview[key] for name in PRODUCTS if (key := f"{name}_version") in overview},
         alarms=sorted(set(map(_alarm_name, alarms))),
@@ -123,12 +121,7 @@ def _alarm_name(alarm: Mapping[str, str]) -> str:
     return alarm["resource"].replace("_", " ")
 
 
-def _classify(
-    api: management_api.Management,
-    shown: list[Queue],
-    queues: list[Any],
-    apps: Sequence[App],
-) -> None:
+def _classify(api: Management, shown: list[Queue], queues: list[Any], apps: Sequence[App]) -> None:
     """Mark each unknown queue in `shown` that has messages and no consumer: `for_tasks` if it is meant for
     tasks, `expires` if its messages expire. `queues` are the management API's full entries.
     """
@@ -144,7 +137,7 @@ def _classify(
                 queue.for_tasks = purposes.is_for_tasks(whole[place])
 
 
-def _weigh_dead_letters(api: management_api.Management, shown: list[Queue], apps: Sequence[App]) -> None:
+def _weigh_dead_letters(api: Management, shown: list[Queue], apps: Sequence[App]) -> None:
     """Set `bytes` on each dead-letter queue in `shown` that has a limit, since that also limits its size."""
     limited = {(app.vhost, app.dead_letters) for app in apps if app.dead_letter_limit}
     for queue in (one for one in shown if one.ready and (one.vhost, one.name) in limited):

@@ -102,11 +102,10 @@ def cookie(path: Path, node: str, end: tuple[str, int]) -> Cookie:
 
 def _pairs(path: Path) -> dict[str, str]:
     pairs = {}
-    with suppress(OSError):
-        for line in path.read_text(encoding="utf-8", errors="replace").splitlines():
-            key, sign, value = line.partition("=")
-            if sign and not key.lstrip().startswith("#"):
-                pairs[key.strip().removeprefix("RABBITMQ_")] = _plain(value)
+    for line in files.text_or_empty(path).splitlines():
+        key, sign, value = line.partition("=")
+        if sign and not key.lstrip().startswith("#"):
+            pairs[key.strip().removeprefix("RABBITMQ_")] = _plain(value)
     return pairs
 
 

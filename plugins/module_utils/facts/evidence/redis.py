@@ -257,13 +257,11 @@ def task_of(key: str) -> str:
 
 def _keys(redis: Session, database: str) -> set[str]:
     redis.call("SELECT", database)
-    deadline, cursor, found = time.monotonic() + SCAN, "0", set[str]()
-    while time.monotonic() < deadline:
-        answer = redis.call("SCAN", cursor, "MATCH", "qo_*", "COUNT", STEP)
+    deadline, cursor, found = time.monotonic() + SCAN, "", set[str]()
+    while cursor != "0" and time.monotonic() < deadline:
+        answer = redis.call("SCAN", cursor or "0", "MATCH", "qo_*", "COUNT", STEP)
         if not isinstance(answer, list) or not isinstance(answer[1], list):
             break
         found |= {str(key) for key in answer[1]}
         cursor = str(answer[0])
-        if cursor == "0":
-            break
     return found

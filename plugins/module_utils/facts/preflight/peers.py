@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import errno
 import socket
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
@@ -21,7 +20,6 @@ def unreachable_peers(peers: Iterable[Peer]) -> list[UnreachablePeer]:
 
     A port on which nothing listens is no fault, since before the first run there are no servers.
     """
-    peers = list(peers)
     with ThreadPoolExecutor(WORKERS) as pool:
         return [found for found in pool.map(_peer, peers) if found["error"] or found["closed"]]
 
@@ -39,8 +37,8 @@ def _why_unreachable(address: str, port: int) -> str:
         socket.create_connection((address, port), SECONDS).close()
     except TimeoutError:
         return f"no answer within {SECONDS:g} s"
+    except ConnectionRefusedError:
+        return ""
     except OSError as error:
-        if error.errno == errno.ECONNREFUSED:
-            return ""
         return error.strerror or str(error)
     return ""
