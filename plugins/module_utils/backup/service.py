@@ -57,7 +57,7 @@ def newest(settings: Settings) -> tuple[datetime, Path] | None:
 
 def has_content(settings: Settings) -> bool:
     """Whether there is anything to save: the servers, or a file in a data directory."""
-    return not settings.get("only_data") or bool(_data_directories(settings))
+    return not settings.get("only_data") or bool(_directories(settings, "data"))
 
 
 def back_up(settings: Settings, now: datetime, reason: str = archive.BY_HAND) -> None:
@@ -117,7 +117,7 @@ def _sources(settings: Settings) -> writer.Sources:
     sources.history = _history(settings, sources.remarks)
     sources.data = [
         writer.Data(settings["host"], name, _tar_chunks(path, sources.remarks))
-        for name, path in _data_directories(settings).items()
+        for name, path in _directories(settings, "data").items()
     ]
     return sources
 
@@ -129,10 +129,6 @@ def _directories(settings: Settings, kind: str) -> dict[str, Path]:
         for name, home in settings["applications"].items()
     }
     return {name: path for name, path in paths.items() if path.is_dir() and any(path.iterdir())}
-
-
-def _data_directories(settings: Settings) -> dict[str, Path]:
-    return _directories(settings, "data")
 
 
 def _tar_chunks(path: Path, remarks: list[str]) -> Iterator[bytes]:

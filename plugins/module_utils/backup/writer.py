@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from ..host.files import flush
 from ..rabbitmq import queue_totals
@@ -82,21 +82,14 @@ def write(
 
     The directory `place` only appears when the backup is complete.
     """
-    facts = Manifest(
-        env=origin.env,
-        inventory=origin.inventory,
-        runs_on=origin.runs_on,
-        reason=origin.reason,
-        app_hosts=list(origin.app_hosts),
-        host=origin.host,
-        only_data=origin.only_data,
-        owners=[asdict(owner) for owner in origin.owners],
-        time=time.time(),
-        rabbitmq="",
-        keys=0,
-        data=[],
-        messages=sources.messages,
-    )
+    facts: Manifest = {
+        **cast(Manifest, asdict(origin)),
+        "time": time.time(),
+        "rabbitmq": "",
+        "keys": 0,
+        "data": [],
+        "messages": sources.messages,
+    }
     with archive.staging_directory(place.parent) as folder:
         files = archive.Archive(folder, encryption)
         if sources.broker:
