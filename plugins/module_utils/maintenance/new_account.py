@@ -10,8 +10,8 @@ from ..records.ledger_entry import TreeOptions
 from ..services import order, supervisor
 
 
-def stop_services(ledger: Ledger, trees: Iterable[TreeOptions]) -> list[str]:
-    """Stop the services that run a release if `trees` give the releases to another group; returns them.
+def stop_services(ledger: Ledger, trees: Iterable[TreeOptions]) -> None:
+    """Stop the services that run a release if `trees` give the releases to another group.
 
     Workers finish their running tasks first. The roles start the services again, under the new account.
     """
@@ -25,8 +25,6 @@ def stop_services(ledger: Ledger, trees: Iterable[TreeOptions]) -> list[str]:
             control = supervisor.control(own[0]["supervisor"])
             services = order.for_start([supervisor.service_of_entry(entry) for entry in own])
             states = control.states(services)
-            running = [service for service in services if states[service.name].pid]
-            if running:
+            if running := [service for service in services if states[service.name].pid]:
                 control.stop(running)
-            return [service.name for service in running]
-    return []
+            return

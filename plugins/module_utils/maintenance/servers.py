@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
@@ -112,8 +112,10 @@ def drain(question: Question) -> list[str]:
 def hand_over_redis(question: Question) -> str:
     """Make another Redis the master; returns its address, "" if this one was not the master."""
     group, here = _group(question), question.redis.host
-    with _as_hinted_error():
+    try:
         master = failover.hand_over(group, here, HANDOVER)
+    except (NotReady, Refused) as error:
+        raise HintedError(str(error), "./inv logs redis-sentinel") from error
     # This host's Sentinel leads the failover, and must not stop before the others have heard of it.
     if master and (late := wait_while(lambda: group.not_following(master), HANDOVER, failover.RETRY)):
         message = f"Redis or Sentinel at {late[0]} does not follow the new master {master} after {HANDOVER} s"
@@ -134,14 +136,6 @@ def join(question: Question) -> None:
         members.rebalance()
     if question.runs(BACKEND) and question.stack.replication:
         failover.catch_up(_group(question), question.redis.host, JOINING)
-
-
-@contextmanager
-def _as_hinted_error() -> Iterator[None]:
-    try:
-        yield
-    except (NotReady, Refused) as error:
-        raise HintedError(str(error), "./inv logs redis-sentinel") from error
 
 
 def _broker(question: Question, broker: model.Broker) -> Broker:
