@@ -124,13 +124,12 @@ class Purge:
             is_named = entry.get("by") and re.search(rf"{re.escape(entry['name'])}(?![\w.-])", script)
             if is_named or entry.get("by") == name:
                 named.add(Path(entry["name"]))
-        generated = [Path(folder) for folder in GENERATED]
         return {
             path
             for path in named
             if path.is_dir()
             and not path.is_symlink()
-            and (self._is_server(path) or not _below(path, generated))
+            and (self._is_server(path) or not any(map(path.is_relative_to, GENERATED)))
         }
 
     def _with_files_of_others(self) -> dict[str, str]:
@@ -206,7 +205,3 @@ def give_orphans_to_root(gate: Gate) -> None:
             uid, gid = (0 if accounts.name_of_id(kind, id_) == str(id_) else id_ for kind, id_ in ids.items())
             if (uid, gid) != (status.st_uid, status.st_gid):
                 files.own_directory(path, stat.S_IMODE(status.st_mode), uid, gid)
-
-
-def _below(path: Path, folders: list[Path]) -> bool:
-    return any(map(path.is_relative_to, folders))
