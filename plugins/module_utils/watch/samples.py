@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from ..host import files
-from ..stack.broker_figures import INTERNAL_QUEUES, Queue
+from ..stack.broker_figures import Queue
 from ..stack.model import Stack
 from .quick_check import Look
 
@@ -55,8 +55,7 @@ class Samples:
 def _has_stray_tasks(queue: Queue, stack: Stack) -> bool:
     """Whether tasks wait in a queue that no application declares."""
     is_dead = any((app.vhost, app.dead_letters) == (queue.vhost, queue.name) for app in stack.apps)
-    is_other = queue.type == "stream" or queue.name.startswith(INTERNAL_QUEUES)
-    return bool(queue.ready) and queue.for_tasks and not is_dead and not is_other
+    return bool(queue.ready) and queue.has_tasks and not is_dead
 
 
 def _line(time: float, counts: Counts) -> str:

@@ -11,13 +11,14 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, cast
 
 from ..checks.finding import Finding
 from ..checks.problems.catalog import judge_of
 from ..facts.evidence import tasks
 from ..facts.evidence.queue_history import was_interrupted
 from ..facts.evidence.status import Memory
+from ..host import files
 from . import full_check, metrics
 from . import quick_check as looks
 from .dead_mans_switch import Switch
@@ -142,11 +143,7 @@ class Watcher:
 
 def history(state: Path = STATE) -> list[SentMessage]:
     """The last alert messages that the watcher sent, oldest first; [] if their file cannot be read."""
-    try:
-        found: list[SentMessage] = json.loads((state / TOLD).read_text(encoding="utf-8"))["told"]
-        return found
-    except (OSError, ValueError, KeyError, TypeError):
-        return []
+    return cast("list[SentMessage]", files.json_or_empty(state / TOLD).get("told", []))
 
 
 def say(text: str) -> None:
