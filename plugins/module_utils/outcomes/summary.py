@@ -14,7 +14,7 @@ from .workers import FAILED, Worker
 
 # Seconds after which a `Reader` reads all buckets again: Redis may have been emptied or restored.
 REREAD = 600.0
-# The latest minutes, in which `recent_wait` is measured.
+# The latest minutes, which count as the present.
 RECENT = 2 * MINUTE
 # Seconds after a failure before which successes may be of the same batch, or of other workers.
 SAME_BATCH = 5.0
@@ -60,8 +60,6 @@ class TaskSummary:
 
     task: str
     hour: Counts
-    recent_wait: float | None = None
-    """The mean seconds that its runs of the last minutes have waited."""
     failure: Failure | None = None
     """Its latest failure or discard. This and `periods` are only there if it has had one within a day."""
     periods: tuple[Period, ...] = ()
@@ -111,7 +109,7 @@ def summaries(
 
     `levels` are the counts per minute, per hour and per day, and `failures` and `retries` are newest first.
     """
-    hour, recent = by_task(rows_of(levels[0])), by_task(rows_of(levels[0], now - RECENT))
+    hour = by_task(rows_of(levels[0]))
     periods: defaultdict[str, list[Period]] = defaultdict(list)
     failing = {row.task for row in rows_of([*levels[0], *levels[1]]) if row.counts.bad}
     for task, period in sorted(_periods(levels, failing, now), key=lambda pair: pair[1].start):
@@ -129,7 +127,6 @@ def summaries(
         TaskSummary(
             task,
             counts,
-            recent[task].mean_wait if task in recent else None,
             latest.get(task),
             tuple(periods[task]),
             tuple(on_workers.get(task, ())),
