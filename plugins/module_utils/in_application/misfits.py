@@ -8,6 +8,7 @@ from typing import Any
 
 from .fact_types import BadEntry
 from .late_handlers import late_handlers
+from .queues import schedule_of
 from .setting_values import own_names
 
 LIMITS = ("time_limit", "soft_time_limit")
@@ -52,13 +53,12 @@ def bad_entries(app: Any) -> Iterator[BadEntry]:
     and no minute, and so runs sixty times in that hour; and the handlers that come too late to add theirs.
     """
     yield from late_handlers(app)
-    for name, given in (app.conf.beat_schedule or {}).items():
-        entry = dict(given)
+    for name, entry in schedule_of(app).items():
         task = app.tasks.get(entry.get("task"))
         if task and (error := _call_error(task, entry)):
-            yield {"name": str(name), "task": task.name, "kind": "arguments", "detail": error}
+            yield {"name": name, "task": task.name, "kind": "arguments", "detail": error}
         elif hours := _lone_hours(entry.get("schedule")):
-            yield {"name": str(name), "task": str(entry.get("task")), "kind": "minute", "detail": hours}
+            yield {"name": name, "task": str(entry.get("task")), "kind": "minute", "detail": hours}
 
 
 def _call_error(task: Any, entry: Mapping[str, Any]) -> str:

@@ -17,7 +17,7 @@ from typing import Any
 
 from . import calls
 from .fact_types import Project, UnknownTask
-from .queues import FOREIGN_TASKS
+from .queues import FOREIGN_TASKS, schedule_of
 
 # Words in the `__call__` of a base class that runs what the task's function returns.
 RUNS_IT = re.compile(r"async|await|coro|loop|anyio|trio|generator|yield", re.IGNORECASE)
@@ -88,8 +88,8 @@ def unknown_tasks(app: Any, has_table: bool) -> list[UnknownTask]:
     """
     source = calls.read(app)
     named = [
-        ("schedule", str(name), str(entry.get("task")), entry.get("options"))
-        for name, entry in ((name, dict(one)) for name, one in (app.conf.beat_schedule or {}).items())
+        ("schedule", name, str(entry.get("task")), entry.get("options"))
+        for name, entry in schedule_of(app).items()
     ]
     rows = table_rows() if has_table else []
     scheduled = {name for _, name, _, _ in named}
@@ -194,8 +194,7 @@ def senders(app: Any, routes: Mapping[str, str]) -> dict[str, str]:
     """Map each queue that the application sends tasks to, to the name of one such task, with the file if the
     sending code names the queue. `routes` is {task: queue}.
     """
-    entries = map(dict, (app.conf.beat_schedule or {}).values())
-    scheduled = [(str(entry.get("task")), entry.get("options")) for entry in entries]
+    scheduled = [(str(entry.get("task")), entry.get("options")) for entry in schedule_of(app).values()]
     found = {queue: f"{task or 'a task'} in {file}" for queue, (task, file) in calls.read(app).queues.items()}
     found |= {queue_of(app, task, options): task for task, options in scheduled if task in routes}
     found |= {routes[task]: task for task in sorted(routes, reverse=True)}

@@ -10,11 +10,6 @@ QUEUE_LIMITS = ("expires", "message_ttl", "max_length", "max_length_bytes", "max
 FOREIGN_TASKS = ("celery.", "rabbitry.")
 
 
-def named_queues(app: Any) -> list[tuple[str, dict[str, str]]]:
-    """The queues that the source code names when it sends tasks, as pairs (task or "", {"queue": name})."""
-    return [(task, {"queue": queue}) for queue, (task, _) in calls.read(app).queues.items()]
-
-
 def route_to_queue(app: Any, name: str, options: Any) -> Any:
     """The queue that a task with these options is sent to; None if that only shows when it is sent."""
     from kombu import Queue
@@ -62,7 +57,7 @@ def used_queues(app: Any) -> dict[str, dict[str, Any]]:
         if not name.startswith(FOREIGN_TASKS)
     ]
     sending += [(str(entry.get("task")), entry.get("options")) for entry in schedule_of(app).values()]
-    sending += named_queues(app)
+    sending += [(task, {"queue": queue}) for queue, (task, _) in calls.read(app).queues.items()]
     sent: dict[str, tuple[str, Any]] = {}
     for name, options in sending:
         if queue := route_to_queue(app, name, options):

@@ -114,8 +114,7 @@ def ignored_settings(app: Any) -> list[dict[str, str]]:
 
     def spelled(new: str) -> list[str]:
         """The names under which Celery looks for a setting, the first one wins."""
-        full = prefix + new
-        return [full.upper() if prefix.isupper() else full, new] if prefix else [new]
+        return spellings(app, new)[:2]
 
     for name in sorted(names_set & set(old)):
         new = old[name]
