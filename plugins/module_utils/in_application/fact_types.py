@@ -118,21 +118,13 @@ class Project:
 
 @dataclass(frozen=True)
 class CelerySettings:
-    """The settings of Celery that are collected; None where the application has none."""
+    """The settings of Celery that the checks read; None where the application has none."""
 
     accept_content: Sequence[str] | None = None
     task_serializer: str | None = None
-    task_default_queue: str | None = None
     task_ignore_result: bool | None = None
     task_acks_late: bool | None = None
-    timezone: str | None = None
-    enable_utc: bool | None = None
-    worker_concurrency: int | None = None
-    worker_prefetch_multiplier: int | None = None
-    worker_pool: str | None = None
     worker_enable_remote_control: bool | None = None
-    worker_max_tasks_per_child: int | None = None
-    broker_heartbeat: float | None = None
 
 
 @dataclass(frozen=True)

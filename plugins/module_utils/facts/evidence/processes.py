@@ -34,7 +34,6 @@ def collect(question: Question, proc: Path = processes.PROC) -> list[Process]:
                 service=in_jobs.get(process.pid, process.service),
                 unit="" if is_darwin() else ports.unit_of(proc.parent, process.pid),
                 state=process.state,
-                directory=processes.directory_of(process.pid, proc),
                 files=_most_files(proc / str(process.pid)),
             )
         )

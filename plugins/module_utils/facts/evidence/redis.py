@@ -113,8 +113,7 @@ def _group(question: Question, replication: Replication) -> RedisGroup:
     def ask_sentinel(end: Endpoint) -> Sentinel:
         try:
             with Session(end.host, end.port, password, question.context(end)) as sentinel:
-                answer = sentinel.pairs("SENTINEL", "MASTER", replication.master)
-            return Sentinel(answer["ip"], int(answer["num-other-sentinels"]), answer["flags"])
+                return Sentinel(sentinel.pairs("SENTINEL", "MASTER", replication.master)["ip"])
         except (NotReady, Refused, KeyError) as error:
             return Sentinel(fault=str(error))
 
@@ -192,7 +191,6 @@ def _full_answer(question: Question) -> RedisDetails:
                 info=info,
                 settings=_settings(redis),
                 open=_is_open(redis),
-                modules=_modules(redis),
                 locks=_locks(redis, _databases(info)),
             )
     except NotReady as error:
@@ -211,16 +209,6 @@ def _settings(redis: Session) -> dict[str, str]:
 def _is_open(redis: Session) -> bool:
     flags = redis.pairs("ACL", "GETUSER", "default").get("flags", "")
     return "'nopass'" in flags
-
-
-def _modules(redis: Session) -> list[str]:
-    modules = redis.call("MODULE", "LIST")
-    names = [
-        dict(zip(module[::2], module[1::2], strict=True))
-        for module in (modules if isinstance(modules, list) else ())
-        if isinstance(module, list)
-    ]
-    return [str(name.get("name")) for name in names]
 
 
 def _locks(redis: Session, databases: list[str]) -> list[Lock]:

@@ -1,9 +1,8 @@
-"""Facts of the machine that can disturb services: kernel settings, clock, disks, SELinux, Homebrew."""
+"""Facts of the machine that can disturb services: kernel settings, disks, SELinux, Homebrew."""
 
 from __future__ import annotations
 
 import re
-import time
 from pathlib import Path
 
 from ...host import files, machine
@@ -26,12 +25,9 @@ PARENTS = ("Cellar", "opt", "etc", "var/lib", "var/log", "var/db")
 
 
 def collect(question: Question, root: Path = Path("/")) -> System:
-    """Collect the machine's clock, memory overcommit, disks, SELinux and Homebrew, and Flower's
-    HTTP status.
-    """
+    """Collect the machine's memory overcommit, disks, SELinux and Homebrew, and Flower's HTTP status."""
     disks = machine.disks([str(path) for name in WRITTEN if (path := root / name).exists()])
     return System(
-        clock=time.time(),
         overcommit=files.text_or_empty(root / "proc/sys/vm/overcommit_memory").strip(),
         disks=disks,
         selinux=_selinux(root),

@@ -137,7 +137,6 @@ class HomebrewLeftovers:
 class System:
     """The facts of the machine that can disturb services."""
 
-    clock: float = 0
     overcommit: str = ""
     """vm.overcommit_memory, or ""."""
     disks: Sequence[Disk] = ()

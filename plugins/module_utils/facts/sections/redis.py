@@ -87,11 +87,9 @@ class Replica:
 
 @dataclass(frozen=True)
 class Sentinel:
-    """What a sentinel says of the master, and how many `others` it knows; or why it gave no answer."""
+    """The address that a sentinel gives for the master, or why it gave no answer."""
 
     master: str = ""
-    others: int = 0
-    flags: str = ""
     fault: str = ""
 
 
@@ -111,7 +109,6 @@ class RedisDetails(RedisAnswer):
     settings: Mapping[str, str] = field(default_factory=dict)
     open: bool = False
     """Whether it needs no password."""
-    modules: Sequence[str] = ()
     locks: Sequence[Lock] = ()
     group: RedisGroup = field(default_factory=RedisGroup)
     """With replication, also if this Redis does not answer."""

@@ -56,7 +56,6 @@ class Process:
     """Its name in systemd."""
     state: str = ""
     """The kernel's letter; T is stopped."""
-    directory: str = ""
     files: int = 0
     """Its limit of open files, 0 if unknown."""
 

@@ -203,7 +203,7 @@ def test_each_application_is_looked_at_and_what_all_share_is_told_once() -> None
     asked = evidence(
         app={"shop": {"main": "s"}, "blog": {"main": "b"}},
         rabbitmq={"login": {"shop": Login("shop", "shop"), "blog": Login("blog", "blog", 403)}},
-        system={"flower": {"shop": 401, "blog": 200}, "clock": 1.0},
+        system={"flower": {"shop": 401, "blog": 200}},
         redis={"locks": locks},
     )
 

@@ -17,7 +17,7 @@ CELERY = "/opt/rabbitry/venvs/22ae/bin/python /opt/rabbitry/venv/bin/celery"
 def process(pid: int, command: str, unit: str = "", letter: str = "S") -> dict[str, Any]:
     return {
         "pid": pid, "user": "celery", "name": "celery", "command": f"{CELERY} {command}", "service": "",
-        "unit": unit, "state": letter, "directory": "/opt/rabbitry/current",
+        "unit": unit, "state": letter,
     }  # fmt: skip
 
 

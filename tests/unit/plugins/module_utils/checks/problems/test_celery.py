@@ -35,7 +35,7 @@ URLS = {
 
 def process(**more: Any) -> dict[str, Any]:
     facts = {"pid": 1090, "user": "celery", "name": "celery", "command": COMMAND, "service": "", "unit": UNIT}
-    return {**facts, "directory": "/opt/rabbitry/current", "state": "S", "files": 1024, **more}
+    return {**facts, "state": "S", "files": 1024, **more}
 
 
 def application(**more: Any) -> dict[str, Any]:

@@ -51,7 +51,7 @@ def stack(beats: int = 2) -> Stack:
 
 MASTER = {"role": "master", "master": "", "link": "up"}
 REPLICA = {"role": "slave", "master": "10.0.0.1", "link": "up"}
-SAYS = {"master": "10.0.0.1", "others": 2, "flags": "master"}
+SAYS = {"master": "10.0.0.1"}
 
 
 def host(

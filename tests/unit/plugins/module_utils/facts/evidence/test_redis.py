@@ -54,8 +54,6 @@ class Server:
         match words:
             case ("SELECT", name):
                 self.selected = name
-            case ("MODULE", "LIST"):
-                return [["name", "vectorset", "ver", 1]]
             case ("SCAN", *_):
                 return ["0", [key for key in keys if key.startswith("qo_")]]
             case ("OBJECT", "IDLETIME", "qo_shop.sweep"):
@@ -83,7 +81,6 @@ def test_a_healthy_redis(server: type[Server], monkeypatch: pytest.MonkeyPatch) 
         **vars(redis.collect(QUESTION)),
         info={"redis_version": "8.0.2", "db0": "keys=1"},
         settings={"dir": "/var/lib/redis"},
-        modules=["vectorset"],
         locks=[],
     )
 
