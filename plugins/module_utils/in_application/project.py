@@ -17,7 +17,7 @@ from typing import Any
 
 from . import calls
 from .fact_types import Project, UnknownTask
-from .queues import FOREIGN_TASKS, schedule_of
+from .queues import FOREIGN_TASKS, queue_name, route_to_queue, schedule_of
 
 # Words in the `__call__` of a base class that runs what the task's function returns.
 RUNS_IT = re.compile(r"async|await|coro|loop|anyio|trio|generator|yield", re.IGNORECASE)
@@ -27,10 +27,8 @@ TABLE_SECONDS = 2.0
 
 def queue_of(app: Any, task: str, options: Any = None) -> str:
     """The queue that a task is sent to; "" if that only shows when it is sent."""
-    with suppress(Exception):
-        queue = app.amqp.router.route(dict(options or {}), task, (), {}, app.tasks.get(task))["queue"]
-        return str(queue.alias if queue.name.startswith("bcast.") else queue.name)
-    return ""
+    queue = route_to_queue(app, task, options)
+    return queue_name(queue) if queue else ""
 
 
 def route_names(routes: Any) -> Iterator[str]:
