@@ -76,7 +76,7 @@ def applications(stack: StackVariables) -> list[App]:
     """Return the applications that the variables in `stack` declare, each with all its settings. An entry of
     `stack_apps` with an invalid value, which is None here, is left out.
     """
-    entries = [entry for entry in stack["stack_apps"] or [] if entry and None not in entry.values()]
+    entries = [entry for entry in stack["stack_apps"] or [] if None not in entry.values()]
     if stack["stack_apps"] and not entries:
         return []
     single_app = only_app_settings(stack)

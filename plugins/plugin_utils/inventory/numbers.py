@@ -144,8 +144,8 @@ def give(
     `passwords` are the names of those that the stack has been set up with.
     """
     first, declared = managed_server(str(stack["stack_backend_url"] or ""))["db"], stack["stack_apps"] or []
-    # Preflight reports an invalid entry, or an invalid value in one, which is None.
-    if not all(entry and entry.get("name") and entry.get("db", 0) is not None for entry in declared):
+    # Preflight reports an invalid value in an entry, which is None.
+    if not all(entry.get("name") and entry.get("db", 0) is not None for entry in declared):
         return Numbers(declared, first, {})
     if not declared and (not known.keys() - {ONLY} or (of_projects and not stack["stack_app_source"])):
         return Numbers([], first, {}, of_projects)

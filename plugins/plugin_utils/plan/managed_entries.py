@@ -18,8 +18,8 @@ def with_url_login(
     broker: an account or a virtual host of an application's own name works there, and stays.
     """
     url = managed_server(str(stack["stack_broker_url"] or ""))
-    # Preflight reports an invalid entry, or an invalid value in one, which is None.
-    if not url["user"] or not all(entry and entry.get("name") for entry in entries):
+    # Preflight reports an invalid value in an entry, which is None.
+    if not url["user"] or not all(entry.get("name") for entry in entries):
         return list(entries)
 
     def lacks_login(entry: AppEntry) -> bool:

@@ -64,9 +64,7 @@ def without_sources(values: Mapping[str, Any]) -> dict[str, object]:
     remaining = {name: value for name, value in values.items() if name not in WITHOUT_UP | STACK_WITHOUT_UP}
     if entries := remaining.get("stack_apps"):
         remaining["stack_apps"] = [
-            {key: value for key, value in entry.items() if key not in WITHOUT_UP}
-            for entry in entries
-            if entry
+            {key: value for key, value in entry.items() if key not in WITHOUT_UP} for entry in entries
         ]
     return remaining
 

@@ -114,7 +114,9 @@ def read(name: str, value: Any, option: Option) -> tuple[Any, list[Fault]]:
         return None, [refuse(name, value, option, error)]
     if option.type == "list" and option.elements:
         pairs = [read(f"{name}[{place}]", item, option.elements) for place, item in enumerate(plain)]
-        return [item for item, _ in pairs], [fault for _, found in pairs for fault in found]
+        items, faults = [item for item, _ in pairs], [fault for _, found in pairs for fault in found]
+        # Later checks read the keys of each entry, so one that is no mapping makes the whole list invalid.
+        return None if option.elements.type == "dict" and None in items else items, faults
     if option.type == "dict" and option.options is not None:
         return read_keys(name, plain, option.options)
     if (known := option.some_options) and (plain or not option.empty):

@@ -71,7 +71,7 @@ def whole_project(source: str) -> str:
 
 def to_look_for(app: App) -> list[str]:
     """The programs and paths of an application's needs, which only a host can tell of."""
-    return [need["name"] for need in app.get("needs") or () if need and need["kind"] in ("program", "path")]
+    return [need["name"] for need in app.get("needs") or () if need["kind"] in ("program", "path")]
 
 
 def still_open(
@@ -83,7 +83,7 @@ def still_open(
     tree = source.tree.resolve() if source.tree and app.get("needs") else None
     top = next((path for path in (tree, *tree.parents) if (path / OWN).is_dir()), tree) if tree else None
     folder = "/".join(tree.relative_to(top).parts) if tree and top else ""
-    for need in filter(None, app.get("needs") or ()):
+    for need in app.get("needs") or ():
         if not _is_met(need, app, source, folder, lacks, ports):
             said = fault(need, folder)
             lacking = f", which host {host} lacks" if need["kind"] == "program" else ""

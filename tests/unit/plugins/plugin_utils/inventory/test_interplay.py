@@ -243,3 +243,12 @@ def test_a_queue_may_have_every_name_that_celery_and_the_broker_take(name: str) 
 def test_of_a_queue_that_is_refused_nothing_else_is_told() -> None:
     (fault,) = faults_of({"stack_queues": ["a b"], "stack_bindings": [], **worker(queues=["default"])})
     assert "`a b`" in fault.message
+
+
+@pytest.mark.parametrize(
+    "name",
+    ["workers", "programs", "users", "vhosts", "exchanges", "extra_queues", "bindings", "policies", "apps"],
+)
+def test_a_text_in_place_of_an_entry_is_a_fault(name: str) -> None:
+    first, *_ = faults_of({f"stack_{name}": ["default"]})
+    assert f"`stack_{name}[0]` is `default` and must be a mapping" in first.message
