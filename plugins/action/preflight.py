@@ -79,11 +79,9 @@ class ActionModule(ModuleRunner):
         with read.of_sources():
             fetched = self.fetch_sources(inventory)
 
-        # The plan's value is a template, which needs the host's facts.
-        user = "celery" if "{{" in (named := str(given.get("celery_app_user", "celery"))) else named
         own, _ = inventory.resolver.values([*{"rabbitmq_data_dir"} & given.keys()], given)
         apps = inventory.planned.plan["apps"] if inventory.planned.plan else []
-        asked = questions.probe_arguments(stack, target, user, fetched, apps, **own)
+        asked = questions.probe_arguments(stack, target, fetched, apps, **own)
         absent = inventory.hosts if arguments["alone"] else given.get("rabbitry_without", ())
         asked["peers"] = [peer for peer in asked["peers"] if peer["name"] not in absent]
         with read.paused():

@@ -30,7 +30,6 @@ from .python import NEEDED
 def probe_request(
     apps: Sequence[App],
     groups: tuple[str, ...],
-    user: str = "celery",
     *,
     beats: int = 1,
     home: str = "",
@@ -38,10 +37,7 @@ def probe_request(
 ) -> list[AppRequest]:
     """Return the argument `applications` of the module `probe`: what to inspect for each application on a
     host in these groups. `beats` is the number of hosts with beat, and `wishes` are the Python versions that
-    each application accepts.
-
-    `user` is the account of a single application; named ones have accounts of their own. `home` is
-    `stack_home`.
+    each application accepts. `home` is `stack_home`.
     """
     if not set(groups) & set(APPLICATION_GROUPS):
         return []
@@ -74,7 +70,7 @@ def probe_request(
             if app["name"]:
                 arguments["folder"] = f"apps/{app['name']}"
         if arguments:
-            account = app["run_as"] or (f"{user}-{app['name']}" if app["name"] else user)
+            account = app["run_as"] or (f"celery-{app['name']}" if app["name"] else "celery")
             questions.append({"name": app["label"], "user": account, **arguments})
     return questions
 

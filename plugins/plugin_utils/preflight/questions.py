@@ -180,12 +180,11 @@ def _needs_address(stack: StackVariables, target: TargetHost) -> bool:
 def probe_arguments(
     stack: StackVariables,
     target: TargetHost,
-    user: str = "celery",
     sources: Mapping[str, Application] = {},
     planned: Sequence[App] = (),
     rabbitmq_data_dir: str = "",
 ) -> ProbeRequest:
-    """The arguments of the module `probe` for this host; `user` is the account of a single application.
+    """The arguments of the module `probe` for this host.
 
     `planned` are the applications of the host's plan, which alone have the generated passwords.
     """
@@ -203,12 +202,7 @@ def probe_arguments(
         "upgrades": target.upgrades,
         "closing": encryption.ports_to_close(stack, target.groups),
         "applications": application.probe_request(
-            apps if runs_on != "compose" else [],
-            target.own_groups,
-            user,
-            beats=beats,
-            home=home,
-            wishes=wishes,
+            apps if runs_on != "compose" else [], target.own_groups, beats=beats, home=home, wishes=wishes
         ),
         "brokers": broker_change.probe_request(stack, applications(stack)),
     }

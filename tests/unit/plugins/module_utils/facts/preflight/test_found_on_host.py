@@ -131,9 +131,9 @@ def test_only_hosts_of_the_application_are_asked_and_only_of_what_is_there() -> 
     only = app_with({"name": "", "label": "app", "module": "shop"})
     app = {**only, "source": "existing:/srv/shop", "python": "3.12"}
     asked = {"name": "app", "user": "celery", "python": "3.12", "existing": "/srv/shop", "module": "shop"}
-    assert application.probe_request([app], ("workers",), "celery") == [asked]
-    assert application.probe_request([app], ("brokers",), "celery") == []
-    assert application.probe_request([{**only, "source": ""}], GROUPS, "celery") == []
+    assert application.probe_request([app], ("workers",)) == [asked]
+    assert application.probe_request([app], ("brokers",)) == []
+    assert application.probe_request([{**only, "source": ""}], GROUPS) == []
     named = application.probe_request([{**app, "name": "shop", "label": "shop"}], GROUPS)
     assert [(one["name"], one["user"]) for one in named] == [("shop", "celery-shop")]
 
