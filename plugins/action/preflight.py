@@ -98,7 +98,7 @@ class ActionModule(ModuleRunner):
         host = replace(host, managed=asked.get("managed"))
         warnings = judge_host(inventory, host, project)
         # A deployment changes no server, and a rollback must not have to wait for this choice.
-        if inventory.values.get("stack_tls") == "" and not (engine or arguments["deploys"]):
+        if inventory.planned.values.get("stack_tls") == "" and not (engine or arguments["deploys"]):
             faults += encryption.judge_unset(facts, stack, target.groups, target.host)
         is_local = given.get("ansible_connection") == "local"
         with read.paused():
@@ -208,7 +208,6 @@ class ActionModule(ModuleRunner):
             given=given,
             resolver=resolver,
             roles=roles,
-            values=values,
             stack=stack,
             target=target,
             selected=target.host in selected,

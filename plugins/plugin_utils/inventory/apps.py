@@ -28,7 +28,7 @@ def check_workers(
     longest_task: int | None,
     elsewhere: Iterable[str] = (),
 ) -> Iterator[Fault]:
-    """Yield faults for workers with no queues, undeclared queues or the same name, and for queues without a
+    """Yield faults for workers with undeclared queues or the same name, and for queues without a
     worker. `elsewhere` are the queues that workers on other hosts consume.
     """
     for name, count in Counter(worker["name"] for worker in workers if "name" in worker).items():
@@ -47,11 +47,6 @@ def check_workers(
         return
     for worker in workers:
         name, consumed = worker.get("name", "?"), worker.get("queues", [])
-        if not consumed:
-            yield Fault(
-                f"the worker `{name}` has no queues",
-                f"write `queues: [{queues[0] if queues else 'default'}]` for the worker `{name}`",
-            )
         for queue in consumed:
             if queue not in queues:
                 yield Fault(

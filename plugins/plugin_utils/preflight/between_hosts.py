@@ -9,7 +9,7 @@ from ...module_utils.facts.preflight.answer import NO_PACKAGE, PackageVersions, 
 from ...module_utils.facts.preflight.request import Peer
 from ...module_utils.stack.groups import APPLICATION_GROUPS
 from ..fault import Fault
-from ..schema.ports import DISTRIBUTION, EPMD
+from ..schema.ports import AMQP, DISTRIBUTION, EPMD, REDIS
 from ..schema.stack_types import StackVariables
 from ..server_settings import is_loopback
 from .encryption import client_port
@@ -40,15 +40,13 @@ Groups = Mapping[str, Sequence[str]]
 
 # Seconds by which the clocks of two hosts may differ.
 MOST_CLOCK_DIFFERENCE = 2.0
-# Used when the inventory's port number is invalid.
-AMQP_PORT, REDIS_PORT = 5672, 6379
 
 
 def peers(host: str, groups: Groups, addresses: Mapping[str, str], stack: StackVariables) -> list[Peer]:
     """The ports on other hosts that `host` must be able to connect to.
 
     `addresses` are {host: address}; `stack` are the valid `stack_*` variables. Brokers connect to each other,
-    clients to every broker and backend.
+    clients to every broker and backend. A port with an invalid number has its default.
     """
     wanted: dict[str, list[int]] = {}
     is_client = any(host in groups.get(group, ()) for group in APPLICATION_GROUPS)
@@ -56,9 +54,9 @@ def peers(host: str, groups: Groups, addresses: Mapping[str, str], stack: StackV
         if host in groups.get("brokers", ()):
             wanted.setdefault(other, []).extend((EPMD.number, DISTRIBUTION.number))
         if is_client:
-            wanted.setdefault(other, []).append(int(client_port(stack, "stack_amqp_port") or AMQP_PORT))
+            wanted.setdefault(other, []).append(client_port(stack, AMQP.variable) or AMQP.number)
     for other in groups.get("backends", ()) if is_client else ():
-        wanted.setdefault(other, []).append(int(client_port(stack, "stack_redis_port") or REDIS_PORT))
+        wanted.setdefault(other, []).append(client_port(stack, REDIS.variable) or REDIS.number)
     return [
         {"name": name, "address": addresses[name], "ports": sorted(set(numbers))}
         for name, numbers in sorted(wanted.items())

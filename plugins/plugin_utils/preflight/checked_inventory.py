@@ -21,9 +21,7 @@ from ..source.application import Application
 from ..stack.application_facts import remember
 from ..stack.celery_versions import LEADING
 from ..stack.description import stack_hosts
-from . import (
-    questions,
-)
+from . import questions
 from .containers import judge_contained
 from .facts import host_facts
 from .host import judge, judge_records
@@ -36,7 +34,7 @@ Vars = dict[str, Any]
 class Inventory:
     """One host's resolved and checked inventory variables, and the `faults` that were found so far.
 
-    `given` are all variables, `values` the resolved `stack_*` ones, `stack` the valid ones of these.
+    `given` are all variables, `stack` the valid `stack_*` ones.
     `selected` says whether roles may run on the host. `kept` are the labels of the applications whose
     releases stay as they are.
     """
@@ -44,7 +42,6 @@ class Inventory:
     given: Vars
     resolver: Resolver
     roles: dict[str, dict[str, Option]]
-    values: Vars
     stack: StackVariables
     target: questions.TargetHost
     selected: bool

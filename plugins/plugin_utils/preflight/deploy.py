@@ -112,9 +112,4 @@ def digest_after_deploy(seen: HostFacts, now: str, application: str) -> str:
 
 def _without_applications(text: str) -> str:
     """Return a host's digest without the checksums of the applications."""
-    remaining = {
-        name: checksum
-        for name, checksum in fingerprint.parts_of(text).items()
-        if not name.startswith(digest_key(""))
-    }
-    return " ".join(f"{name}={checksum}" for name, checksum in remaining.items())
+    return " ".join(part for part in text.split() if not part.startswith(digest_key("")))

@@ -20,20 +20,7 @@ DISTRIBUTIONS = {
     "macos": "MacOSX",
 }
 # Facts of the module `probe` that later plays use.
-KEPT: Final = (
-    "os",
-    "layout",
-    "python",
-    "container",
-    "supervisor",
-    "package_manager",
-    "cpus",
-    "host_name",
-    "packages",
-    "network",
-    "permits_deprecated",
-    "ahead",
-)
+KEPT: Final = ("layout", "python", "supervisor", "packages", "network", "permits_deprecated", "ahead")
 # The `os_family` of a stack in containers, by which roles choose the paths in the official images.
 CONTAINER = "Container"
 

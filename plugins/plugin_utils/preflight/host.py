@@ -11,14 +11,7 @@ from ..fault import Fault
 from ..guard import judge_environment
 from . import broker, disk_and_memory, system
 from .foreign_servers import judge_foreign_servers
-from .macos import (
-    is_mac,
-    judge_account,
-    judge_formulae,
-    judge_processor,
-    layout_of,
-    package_and_data_directories,
-)
+from .macos import is_mac, judge_account, judge_formulae, judge_processor, package_and_data_directories
 from .ports import firewall_notes, judge_ports
 from .python import judge_python
 from .wanted import Wanted
@@ -99,7 +92,7 @@ def judge(seen: HostFacts, wanted: Wanted) -> tuple[list[Fault], list[str]]:
 
 def judge_disks(seen: HostFacts, wanted: Wanted, releases: int) -> Iterator[Fault]:
     """A fault for each disk without space for this run, which brings `releases` of so many bytes."""
-    home, places = wanted.home or layout_of(seen)["home"], package_and_data_directories(seen)
+    home, places = wanted.home or seen["layout"]["home"], package_and_data_directories(seen)
     run = wanted.disk_limit, not seen["seal"], wanted.host, places, wanted.apps, releases
     return disk_and_memory.judge_space(seen["disks"], wanted.groups, home, *run)
 
@@ -128,7 +121,7 @@ def judge_records(seen: HostFacts, wanted: Wanted, *, is_full: bool) -> tuple[li
         return [], []
     from ...module_utils.facts.preflight import unrecorded
 
-    message = unrecorded.sentence(wanted.host, seen["unrecorded"], f"{layout_of(seen)['state']}/ledger")
+    message = unrecorded.sentence(wanted.host, seen["unrecorded"], f"{seen['layout']['state']}/ledger")
     # `rebuild` runs all roles too, but deletes by the ledgers.
     if is_full and not wanted.rebuilds:
         return [], [f"{message}; `--full` recreates them. {LOSS}"]

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from ...module_utils.facts.preflight.answer import NO_PACKAGE, HostFacts
 from ...module_utils.host.layout import PREFIXES
@@ -14,18 +14,11 @@ def is_mac(seen: HostFacts) -> bool:
     return bool(seen["os"]["system"] == "Darwin")
 
 
-def layout_of(seen: HostFacts) -> Mapping[str, str]:
-    """Return the directories that Rabbitry uses on the probed host, by name, such as `home` and Homebrew's
-    `prefix`.
-    """
-    return seen["layout"]
-
-
 def package_and_data_directories(seen: HostFacts) -> tuple[str, str]:
     """Return the host's two directories that need disk space: (for installed packages, for the services'
     data).
     """
-    prefix = layout_of(seen)["prefix"]
+    prefix = seen["layout"]["prefix"]
     return (prefix, f"{prefix}/var") if prefix else ("/usr", "/var/lib")
 
 

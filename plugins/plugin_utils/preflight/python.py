@@ -11,7 +11,7 @@ from ...module_utils.host.layout import PREFIXES
 from ...module_utils.version import numbers
 from ..fault import Fault
 from ..supported import PYTHONS
-from .macos import is_mac, layout_of
+from .macos import is_mac
 
 NEEDED = numbers(PYTHONS[0])
 # The newest Python in which modules run that were packed by any Ansible, and the Ansible for newer ones.
@@ -53,7 +53,7 @@ def judge_python(seen: HostFacts, host: str) -> Iterator[Fault]:
         message = f"host {host} ({name}) has Python {version} at {path}: {PYTHONS[0]} or newer is needed"
         by_manager = BY_MANAGER.get(seen["package_manager"], BY_MANAGER[""])
         yield Fault(
-            message, _hint(*(_by_brew(layout_of(seen)["prefix"]) if is_mac(seen) else by_manager), host)
+            message, _hint(*(_by_brew(seen["layout"]["prefix"]) if is_mac(seen) else by_manager), host)
         )
 
 

@@ -27,7 +27,7 @@ from ..sizes import size
 from ..source.application import Application
 from ..stack import brokers, celery_programs
 from ..stack.apps import of_project, variable_of
-from ..stack.rabbitmq_vendor import uses_vendor_packages, vendor_fault
+from ..stack.rabbitmq_vendor import vendor_fault
 from . import application, between_hosts, broker_change, database, deploy, encryption, open_ports
 from .between_hosts import check_reach
 from .encryption import SERVERS
@@ -110,7 +110,7 @@ def check(stack: StackVariables, target: TargetHost) -> list[Fault]:
     faults += check_programs(apps, target.groups, str(stack["stack_runs_on"] or ""))
     faults += application.check_build(apps)
     faults += database.check(apps, str(stack["stack_runs_on"] or ""))
-    if uses_vendor_packages(stack) and "brokers" in target.own_groups:
+    if stack["stack_rabbitmq_source"] == "vendor" and "brokers" in target.own_groups:
         url, version, erlang = (
             str(stack.get(f"{VENDOR}_vendor_{name}") or "") for name in ("url", "version", "erlang_version")
         )
@@ -229,7 +229,7 @@ def host_needs(stack: StackVariables, role_values: Mapping[str, Any], target: Ta
     """
     apps = applications(stack)
     counts = [processes(worker) for app in apps for worker in app["workers"] or []]
-    limit = stack["stack_disk_free_limit"]
+    limit, is_vendors = stack["stack_disk_free_limit"], stack["stack_rabbitmq_source"] == "vendor"
     wanted = tuple(ports(stack, role_values, target))
     reachable = {port.number for port in wanted if port.is_of_program and not is_loopback(port.bind)}
     backends = len(target.groups.get("backends", []))
@@ -243,9 +243,7 @@ def host_needs(stack: StackVariables, role_values: Mapping[str, Any], target: Ta
         others=tuple(str(address) for host, address in target.addresses.items() if host != target.host),
         home=str(stack["stack_home"] or ""),
         apps=len(apps),
-        vendor_version=str(stack["stack_rabbitmq_vendor_version"] or "")
-        if uses_vendor_packages(stack)
-        else "",
+        vendor_version=str(stack["stack_rabbitmq_vendor_version"] or "") if is_vendors else "",
         rebuilds=target.rebuilds,
         upgrades=target.upgrades,
         disk_limit=size(limit) if limit is not None else 0,

@@ -40,8 +40,7 @@ def host_record(
 ) -> HostRecord:
     """Return the record of a host with the facts `seen`; `certificates` are its own, in PEM."""
     return {
-        # Ansible adds arguments of its own.
-        "asked": {name: value for name, value in asked.items() if not name.startswith("_")},
+        "asked": asked,
         "wanted": asdict(wanted),
         "digest": digest,
         "system": _system(seen),

@@ -9,7 +9,6 @@ from urllib.parse import urlsplit
 
 from ...module_utils.messages.hints import for_ansible
 from ..fault import Fault
-from ..schema.stack_types import StackVariables
 from .rabbitmq_releases import erlang_mismatch
 
 # The variable that chooses the source, by the prefix of its variables: the role's, and the inventory's.
@@ -168,8 +167,3 @@ def redhat(url: str, version: str) -> Files:
         for part, (folder, architecture, packages) in parts.items()
     ]
     return [{"path": RPM_SOURCES, "content": "\n".join(sections)}]
-
-
-def uses_vendor_packages(stack: StackVariables) -> bool:
-    """Whether the inventory takes RabbitMQ from its vendor's repositories."""
-    return stack["stack_rabbitmq_source"] == "vendor"

@@ -25,7 +25,7 @@ def recorded(
     state: Path, *sources: Application, host="web1", run="run", seen=SETTLED, **more
 ) -> dict[str, Any]:
     """The records of all hosts, after preflight has added that of `host`."""
-    record = unchanged.host_record(seen, {"disks": [], "_ansible_debug": False}, WANTED, DIGEST, **more)
+    record = unchanged.host_record(seen, {"disks": []}, WANTED, DIGEST, **more)
     unchanged.save(state, run, host, record, sources, reads.merged([]))
     return run_record.read(state)["hosts"]
 
