@@ -42,7 +42,6 @@ class ActionModule(Action):
             constraints=given["constraints"],
             chosen=Chosen(given["groups"], given["extras"]),
             sample=Path(given["sample"]),
-            poetry=lock_text("poetry.txt"),
             locate=partial(resolve_inventory_path, self._loader),
         )
         tools = Tools(Path(given["cache"]), given["index"], run=RUN)

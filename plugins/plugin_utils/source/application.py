@@ -66,9 +66,9 @@ KEYS = {name: name for name in ROLE} | {"django": "django_settings"}
 class Decisions:
     """The inventory's settings for one application.
 
-    `sample` is the folder of the sample application, used when `source` is empty; `poetry` is the lock file
-    that Poetry itself is installed from. `exclude` has patterns of files that stay out of a release. `names`
-    maps each setting to the variable that messages name; `locate` returns where a path is on this machine.
+    `sample` is the folder of the sample application, used when `source` is empty. `exclude` has patterns of
+    files that stay out of a release. `names` maps each setting to the variable that messages name; `locate`
+    returns where a path is on this machine.
     """
 
     source: str
@@ -81,7 +81,6 @@ class Decisions:
     constraints: Sequence[str] = ()
     chosen: groups.Chosen = lock.NOTHING
     sample: Path
-    poetry: str = ""
     names: Mapping[str, str] = field(default_factory=lambda: ROLE)
     locate: Callable[[str], str] = str
 
@@ -321,7 +320,7 @@ class _Resolved(Application):
             self.listed = checksums.manifest_of(self.entries, root, self.tools.cache)
         self.checksums.append(archive.digest(self.entries) if is_built else checksums.digest(self.listed))
         if not decisions.requirements and not decisions.venv:
-            self.packages = lock.of_project(root, self.tools, decisions.poetry, is_built, decisions.chosen)
+            self.packages = lock.of_project(root, self.tools, is_built, decisions.chosen)
         if is_built and not project_files.can_be_built:
             message = "it has no pyproject.toml with a `[build-system]`, which building a wheel needs"
             raise ProjectError(message, f"write `{decisions.names['install']}: copy`")
@@ -368,7 +367,6 @@ def _readable(name: str) -> str:
     return os.fsencode(name).decode(errors="replace")
 
 
-POETRY = "roles/celery_app/files/locks/poetry.txt"
 # For stacks without `stack_state_dir`.
 CACHE = "~/.cache/rabbitry"
 
@@ -388,7 +386,6 @@ def sources(
         install=app.get("install") or "auto",
         venv=app.get("venv") or "",
         sample=collection / SAMPLE,
-        poetry=(collection / POETRY).read_text(encoding="utf-8"),
         django=app.get("django_settings") or "",
         exclude=app.get("exclude") or [],
         constraints=app.get("constraints") or [],

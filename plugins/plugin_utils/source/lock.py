@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from itertools import chain
 from pathlib import Path
@@ -17,12 +17,13 @@ from packaging.specifiers import SpecifierSet
 from ...module_utils.host import files, trees
 from ...module_utils.virtualenv import requirements
 from ...module_utils.virtualenv.requirements import Line, normalised
+from ..stack.celery_versions import lock_text
 from . import groups, origins, own_package, project_folder, pylock
 from .commands import Tools
 from .error import CommandError, ProjectError
 from .groups import EXTRAS, GROUPS, Chosen, Part
 from .project_folder import ProjectFolder
-from .requirement_files import PROJECT, Reader
+from .requirement_files import EDITABLE, PROJECT, Reader
 from .text import tables
 
 EXPORT = ("export", "--quiet", "--format=requirements-txt", "--no-header", "--no-annotate")
@@ -38,7 +39,6 @@ INDEXES = ("UV_DEFAULT_INDEX", "UV_INDEX", "UV_INDEX_URL", "UV_EXTRA_INDEX_URL",
 NOTHING = Chosen()
 
 Table = Mapping[str, Any]
-Export = Callable[[ProjectFolder, Path, Tools, Chosen], str]
 
 
 @dataclass(frozen=True)
@@ -68,12 +68,11 @@ class Packages:
         return {**self.limits, **{line.name: line.version for line in lines if line.version}}
 
 
-def of_project(root: Path, tools: Tools, poetry: str, is_built: bool, chosen: Chosen = NOTHING) -> Packages:
+def of_project(root: Path, tools: Tools, is_built: bool, chosen: Chosen = NOTHING) -> Packages:
     """Read which packages the project around the folder `root` needs, from its lock file, requirements.txt or
     pyproject.toml. Raises ProjectError.
 
-    `poetry` is the lock file that Poetry itself is installed from. With `is_built` the dependencies of
-    pyproject.toml are left out, because the wheel has them.
+    With `is_built` the dependencies of pyproject.toml are left out, because the wheel has them.
     """
     project = project_folder.find(root)
     reader = Reader(project.folder, project.top, tools)
@@ -81,7 +80,7 @@ def of_project(root: Path, tools: Tools, poetry: str, is_built: bool, chosen: Ch
     lock = "uv.lock" if is_member else project.contents.lock
     if lock in STALE:
         path = (project.workspace if lock == "uv.lock" else project.folder) / lock
-        return _packages_of_lock(reader, project, path, _uv if lock == "uv.lock" else _poetry(poetry), chosen)
+        return _packages_of_lock(reader, project, path, chosen)
     if lock == pylock.NAME:
         return _of_pylock(reader, project, project.folder / lock, chosen)
     if lock:
@@ -111,17 +110,13 @@ def of_file(
     return _with_project(reader, reader.file(path), project, path.name, is_built, chosen)
 
 
-def _packages_of_lock(
-    reader: Reader, project: ProjectFolder, lock: Path, export: Export, chosen: Chosen
-) -> Packages:
-    """Read the Packages of a uv.lock or poetry.lock, with the `chosen` dependency groups and extras. `export`
-    is the function that converts the lock to a requirements file.
-    """
+def _packages_of_lock(reader: Reader, project: ProjectFolder, lock: Path, chosen: Chosen) -> Packages:
+    """Read the Packages of a uv.lock or poetry.lock, with the `chosen` dependency groups and extras."""
     parts = groups.declared_requirements(project.contents.document)
     # Poetry's name for the dependencies that are always installed.
     groups.refuse_unknown(chosen, [*parts, *([Part(GROUPS, "main")] if lock.name == "poetry.lock" else [])])
-    text = _cached_export(project, lock, reader.tools, export, chosen)
-    exported = [line for line in requirements.lines(text) if not line.is_option or _is_editable(line)]
+    text = _cached_export(project, lock, reader.tools, chosen)
+    exported = [one for one in requirements.lines(text) if not one.is_option or one.text.startswith(EDITABLE)]
     options = project.options(is_locked=True, own_index=bool(reader.tools.index))
     lines = reader.lines(options, project.workspace, PROJECT) + reader.lines(exported, lock.parent, lock.name)
     content = tables(lock.read_bytes(), lock.name)
@@ -223,7 +218,7 @@ def refuse_unlocked(packages: Packages, origins: Mapping[str, str]) -> None:
             )
 
 
-def _cached_export(project: ProjectFolder, lock: Path, tools: Tools, export: Export, chosen: Chosen) -> str:
+def _cached_export(project: ProjectFolder, lock: Path, tools: Tools, chosen: Chosen) -> str:
     """The lock file as a requirements file, exported again only when the project's files have changed."""
     digest = hashlib.sha256(f"2\0{project.folder}{chosen.parts or ''}".encode())
     for path in (lock, *_projects(lock), project.folder / "pyproject.toml"):
@@ -232,6 +227,7 @@ def _cached_export(project: ProjectFolder, lock: Path, tools: Tools, export: Exp
         exported = folder / f"{digest.hexdigest()[:32]}.txt"
         if not exported.exists():
             outdated, command = STALE[lock.name]
+            export = _uv if lock.name == "uv.lock" else _poetry
             hint = f"cd {lock.parent} && {command}"
             try:
                 files.write(exported, export(project, lock, tools, chosen).encode(), 0o600)
@@ -318,34 +314,23 @@ def _fits(lock: Table, document: Table) -> bool:
     return all(pair[0] in elsewhere for pair in wanted - locked)
 
 
-def _poetry(text: str) -> Export:
-    """Return a function that exports a poetry.lock as a requirements file. At its first call that function
-    installs Poetry from `text`, Poetry's own lock file.
-    """
-
-    def export(project: ProjectFolder, lock: Path, tools: Tools, chosen: Chosen) -> str:
-        with tools.locked("poetry") as folder:
-            environment = folder / hashlib.sha256(text.encode()).hexdigest()[:16]
-            python, own_lock = f"--python={environment}/bin/python", environment / "lock.txt"
-            if not (environment / "ready").exists():
-                trees.delete(environment)
-                tools.uv("venv", "--quiet", "--no-project", str(environment))
-                own_lock.write_text(text, encoding="utf-8")
-                tools.uv("pip", "sync", "--quiet", python, "--require-hashes", str(own_lock))
-                files.flush_filesystems(environment)
-                (environment / "ready").touch()
-            variables = {
-                f"POETRY_{name}_DIR": f"{folder}/{name.lower()}" for name in ("CACHE", "DATA", "CONFIG")
-            }
-            variables |= {"POETRY_VIRTUALENVS_CREATE": "false", "POETRY_NO_INTERACTION": "1"}
-            words = ("run", "--quiet", "--no-project", python, "--", f"{environment}/bin/poetry")
-            arguments = ("export", "--no-ansi", "--format=requirements.txt", f"--directory={lock.parent}")
-            parts = [f"--{'with' if kind == GROUPS else 'extras'}={name}" for kind, name in chosen.parts]
-            with_variables = replace(tools, environment={**tools.environment, **variables})
-            return with_variables.uv(*words, *arguments, *parts)
-
-    return export
-
-
-def _is_editable(line: Line) -> bool:
-    return line.text.startswith(("-e", "--editable"))
+def _poetry(project: ProjectFolder, lock: Path, tools: Tools, chosen: Chosen) -> str:
+    """Export a poetry.lock as a requirements file. The first call installs Poetry from its own lock file."""
+    text = lock_text("poetry.txt")
+    with tools.locked("poetry") as folder:
+        environment = folder / hashlib.sha256(text.encode()).hexdigest()[:16]
+        python, own_lock = f"--python={environment}/bin/python", environment / "lock.txt"
+        if not (environment / "ready").exists():
+            trees.delete(environment)
+            tools.uv("venv", "--quiet", "--no-project", str(environment))
+            own_lock.write_text(text, encoding="utf-8")
+            tools.uv("pip", "sync", "--quiet", python, "--require-hashes", str(own_lock))
+            files.flush_filesystems(environment)
+            (environment / "ready").touch()
+        variables = {f"POETRY_{name}_DIR": f"{folder}/{name.lower()}" for name in ("CACHE", "DATA", "CONFIG")}
+        variables |= {"POETRY_VIRTUALENVS_CREATE": "false", "POETRY_NO_INTERACTION": "1"}
+        words = ("run", "--quiet", "--no-project", python, "--", f"{environment}/bin/poetry")
+        arguments = ("export", "--no-ansi", "--format=requirements.txt", f"--directory={lock.parent}")
+        parts = [f"--{'with' if kind == GROUPS else 'extras'}={name}" for kind, name in chosen.parts]
+        with_variables = replace(tools, environment={**tools.environment, **variables})
+        return with_variables.uv(*words, *arguments, *parts)

@@ -94,12 +94,12 @@ web-server = [{ name = "gunicorn" }]
 def test_what_is_chosen_is_installed(shop, tools, is_locked, chosen, expected) -> None:
     if is_locked:
         uv_lock(shop, "https://one.invalid/simple")
-    assert names(lock.of_project(shop, tools, "", False, chosen)) == expected
+    assert names(lock.of_project(shop, tools, False, chosen)) == expected
 
 
 def test_a_project_may_have_only_groups(shop, tools) -> None:
     (shop / "pyproject.toml").write_text('[dependency-groups]\nmain = ["inflection>=0.5"]\n')
-    assert lock.of_project(shop, tools, "", False, Chosen(["main"])).wanted == "inflection>=0.5\n"
+    assert lock.of_project(shop, tools, False, Chosen(["main"])).wanted == "inflection>=0.5\n"
 
 
 def test_a_mirror_does_not_outdate_a_lock_and_a_new_package_of_a_group_does(shop, tools, monkeypatch) -> None:
@@ -108,15 +108,15 @@ def test_a_mirror_does_not_outdate_a_lock_and_a_new_package_of_a_group_does(shop
     with monkeypatch.context() as patch:
         # So that uv alone decides.
         patch.setattr(lock, "_fits", lambda *_: False)
-        assert names(lock.of_project(shop, mirrored, "", False)) == {"base"}
+        assert names(lock.of_project(shop, mirrored, False)) == {"base"}
     (shop / "pyproject.toml").write_text(PROJECT + 'more = ["rates"]\n')
     with pytest.raises(ProjectError, match="out of date"):
-        lock.of_project(shop, mirrored, "", False)
+        lock.of_project(shop, mirrored, False)
 
 
 def test_hints_name_the_group_that_has_the_package(shop, tools, tmp_path) -> None:
     uv_lock(shop, "https://one.invalid/simple")
-    found = lock.of_project(shop, tools, "", False)
+    found = lock.of_project(shop, tools, False)
     app = {"name": "", "venv": "", "programs": [{"name": "web", "command": "gunicorn shop"}]}
     (fault,) = judge_packages(app, found.lock, found.origin, found.offered)
     assert fault.message.endswith("which uv.lock lists only in the dependency group `web-server`")
@@ -197,7 +197,7 @@ def test_a_pylock_is_installed_with_its_hashes_groups_and_indexes(shop, tools, n
 
     def read(chosen: Chosen) -> lock.Packages:
         if name == "pylock.toml":
-            return lock.of_project(shop, tools, "", False, chosen)
+            return lock.of_project(shop, tools, False, chosen)
         return lock.of_file(shop / name, tools, shop, False, chosen)
 
     plain = read(Chosen())

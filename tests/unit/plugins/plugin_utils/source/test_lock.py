@@ -41,7 +41,7 @@ def root(tmp_path: Path) -> Path:
 
 
 def packages(root: Path, is_built: bool = False, index: str = "") -> lock.Packages:
-    return lock.of_project(root, Tools(root.parent / "cache", index), "poetry==1", is_built)
+    return lock.of_project(root, Tools(root.parent / "cache", index), is_built)
 
 
 def test_hashed_requirements_are_a_lock_and_others_leave_choices(root: Path) -> None:

@@ -41,7 +41,7 @@ def app(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 def read(app: Path, text: str) -> lock.Packages:
     (app / "requirements.txt").write_text(text)
-    return lock.of_project(app, Tools(app.parent / "cache"), "", False)
+    return lock.of_project(app, Tools(app.parent / "cache"), False)
 
 
 @pytest.mark.parametrize(
