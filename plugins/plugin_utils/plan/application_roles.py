@@ -16,7 +16,7 @@ from ..schema.value_types import Command, Environment
 from ..stack import urls
 from ..stack.application_facts import ImportedApp
 from ..stack.apps import app_environment
-from ..stack.celery_settings import SettingsDocument, celery_settings, celery_timeouts
+from ..stack.celery_settings import SettingsDocument, celery_settings, unacknowledged_seconds
 from ..stack.fitting import Surroundings
 from .accounts import Accounts
 from .containers import in_directory
@@ -229,7 +229,7 @@ def _redis_url(servers: Servers, app: App, accounts: Accounts, database: int) ->
 
 def _settings(servers: Servers, app: App, *, events: bool) -> SettingsDocument:
     countdown = 0 if servers.uses_rabbitmq else app["longest_countdown"]
-    held = celery_timeouts(app["longest_task"], app["reserved"], countdown)["visibility_timeout"]
+    held = unacknowledged_seconds(app["longest_task"], app["reserved"], countdown)
     return celery_settings(
         ["default"] if app["own_queues"] else app["queues"],
         exchange=app["exchange"],

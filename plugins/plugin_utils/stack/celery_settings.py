@@ -32,26 +32,17 @@ class SettingsDocument(TypedDict):
     settings: dict[str, Any]
 
 
-def celery_timeouts(longest_task: int, prefetch: int = 4, longest_countdown: int = 0) -> dict[str, int]:
-    """Return Celery's time limits and the stop, consumer and visibility timeouts, in seconds, that follow
-    from the longest task, a worker's prefetch and the longest countdown.
+def unacknowledged_seconds(longest_task: int, prefetch: int, longest_countdown: int) -> int:
+    """Return for how long a message may stay unacknowledged, as a consumer or visibility timeout.
 
-    {soft_time_limit, time_limit, stop_timeout, consumer_timeout, visibility_timeout}: a message may stay
-    unacknowledged while the worker runs `prefetch` earlier tasks and then its own. Where workers and not the
-    broker hold countdown tasks, it does so for `longest_countdown` before that.
-    Raises ValueError unless both are whole numbers of at least 1.
+    That is while the worker runs `prefetch` earlier tasks and then its own. Where workers and not the broker
+    hold countdown tasks, it stays so for `longest_countdown` before that.
+    Raises ValueError unless the first two are whole numbers of at least 1.
     """
     for name, number in (("longest_task", longest_task), ("prefetch", prefetch)):
         if isinstance(number, bool) or not isinstance(number, int) or number < 1:
             raise ValueError(f"{name} is `{number}`, not a whole number of at least 1")
-    unacknowledged = max(CONSUMER_TIMEOUT, (prefetch + 1) * longest_task)
-    return {
-        "soft_time_limit": soft_limit(longest_task),
-        "time_limit": longest_task,
-        "stop_timeout": longest_task + STOPPING,
-        "consumer_timeout": unacknowledged,
-        "visibility_timeout": unacknowledged + longest_countdown,
-    }
+    return max(CONSUMER_TIMEOUT, (prefetch + 1) * longest_task) + longest_countdown
 
 
 def soft_limit(time_limit: int) -> int:
@@ -98,8 +89,8 @@ def celery_settings(
         raise ValueError(
             f"setting `{wrong[0]}`: Celery's settings have lower-case names, as `{wrong[0].lower()}`"
         )
-    timeouts = celery_timeouts(longest_task, prefetch, longest_countdown if broker == REDIS else 0)
-    visibility_timeout = visibility_timeout or timeouts["visibility_timeout"]
+    held = unacknowledged_seconds(longest_task, prefetch, longest_countdown if broker == REDIS else 0)
+    visibility_timeout = visibility_timeout or held
     document: SettingsDocument = {
         "schema": 1,
         "exchange": exchange,
@@ -109,7 +100,7 @@ def celery_settings(
         "settings": {
             **(BROKER_FAILOVER if brokers > 1 else {}),
             **_delivery(queues[0], exchange, queue_type, celery_set),
-            **_worker_settings(timeouts, prefetch, events),
+            **_worker_settings(longest_task, prefetch, events),
             **(_through_redis(visibility_timeout) if broker == REDIS else {}),
             **_results(visibility_timeout),
             **(_redis_failover(visibility_timeout, master, ca_file) if master else {}),
@@ -178,10 +169,10 @@ def _encryption(ca_file: str, rabbitmq: bool, redis: bool) -> dict[str, Any]:
     }
 
 
-def _worker_settings(timeouts: Mapping[str, int], prefetch: int, events: bool) -> dict[str, Any]:
+def _worker_settings(longest_task: int, prefetch: int, events: bool) -> dict[str, Any]:
     return {
-        "task_soft_time_limit": timeouts["soft_time_limit"],
-        "task_time_limit": timeouts["time_limit"],
+        "task_soft_time_limit": soft_limit(longest_task),
+        "task_time_limit": longest_task,
         "worker_prefetch_multiplier": prefetch,
         "worker_send_task_events": events,
         # On SIGQUIT or a second Ctrl+C, running tasks get these seconds and are then requeued.

@@ -18,7 +18,7 @@ from ..schema.value_types import Definition
 from .application_facts import AppFacts
 from .application_report import Binding, Queue, Report
 from .brokers import RABBITMQ
-from .celery_settings import celery_timeouts
+from .celery_settings import unacknowledged_seconds
 from .celery_topology import EVENTS_EXCHANGE, exact_keys
 from .celery_versions import NEWEST, SETS, WITH_QUORUM, fitting_set, has_celery_before
 from .celery_workers import POOLS
@@ -156,7 +156,7 @@ def _with_timeouts(app: App, report: Report, limit_before: int) -> App:
     of_workers = [int(worker.get("time_limit") or 0) for worker in app["workers"] or ()]
     longest = max(asked, report.longest_task, limit_before, *of_workers)
     reserved = max(1, int(report.says("worker_prefetch_multiplier") or 0), int(app["prefetch"] or 0))
-    held = celery_timeouts(longest, reserved, asked_countdown(app))["visibility_timeout"]
+    held = unacknowledged_seconds(longest, reserved, asked_countdown(app))
     return {
         **app,
         "longest_task": longest,

@@ -14,7 +14,7 @@ import pytest
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.brokers import BROKERS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_settings import (
     celery_settings,
-    celery_timeouts,
+    unacknowledged_seconds,
 )
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_topology import celery_topology
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import (
@@ -105,16 +105,16 @@ def test_unknown_set_is_refused() -> None:
 
 
 def test_every_timeout_leaves_room_for_the_longest_task() -> None:
-    times = celery_timeouts(3600, prefetch=4)
-    assert times["soft_time_limit"] < times["time_limit"] == 3600 < times["stop_timeout"]
-    assert times["consumer_timeout"] == times["visibility_timeout"] == 5 * 3600
-    assert celery_timeouts(10)["consumer_timeout"] == 1800
+    settings = celery_settings(["default"], longest_task=3600)["settings"]
+    assert settings["task_soft_time_limit"] < settings["task_time_limit"] == 3600
+    assert unacknowledged_seconds(3600, 4, 0) == 5 * 3600
+    assert unacknowledged_seconds(10, 4, 0) == 1800
 
 
 @pytest.mark.parametrize("seconds", [0, -1, True, "60", 1.5])
 def test_longest_task_must_be_whole_seconds(seconds: int) -> None:
     with pytest.raises(ValueError, match="longest_task is"):
-        celery_timeouts(seconds)
+        celery_settings(["default"], longest_task=seconds)
 
 
 def test_workers_declare_queues_as_the_broker_has_them(stack_settings: ModuleType) -> None:
