@@ -19,7 +19,6 @@ DOCUMENTATION:
     file. `hosts`: name, address, node (its address for other hosts), connection, supervisor, logs
     (directory), groups, watch_address (where Prometheus reads its
     watcher), workers and programs ({label of an application: its workers, or other programs, on this host}),
-    and whether it makes backups (backup) and runs Prometheus (monitors). The decisions alerts,
-    dead_letter_limit and default_logins may be left out; raises KeyError for another one that is missing.
+    and whether it makes backups (backup) and runs Prometheus (monitors). Raises KeyError for a missing key.
 EXAMPLES: |
   {{ decisions | rabbitry.stack.stack_description(apps, hosts) }}

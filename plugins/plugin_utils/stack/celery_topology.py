@@ -14,7 +14,6 @@ from ..schema.app_types import DeclaredQueue, OwnBinding
 from ..schema.value_types import Definition
 
 KINDS = ("exchanges", "queues", "bindings", "policies")
-QUEUE_TYPES = ("quorum", "classic")
 LASTING = {"durable": True, "auto_delete": False}
 DELAY_LEVELS = 28
 DELIVERY_EXCHANGE = "celery_delayed_delivery"
@@ -50,10 +49,10 @@ def celery_topology(
     before the first worker started is lost otherwise; Celery does not use it with classic queues. A name that
     ends another queue's, or is among the routing keys ``exact``, is bound so that it matches no longer one.
     ``events`` is the application's ``event_exchange``.
-    Raises ValueError for an unknown queue type, a repeated or a reserved queue name.
+    Raises ValueError for a repeated or a reserved queue name.
     """
     dead = exchange + DEAD_SUFFIX
-    _check(queues, queue_type, dead)
+    _check(queues, dead)
     topology = _Topology(vhost, queue_type)
     for name in dict.fromkeys((EVENTS_EXCHANGE, events, exchange)):
         # RabbitMQ declares the `amq.` exchanges itself.
@@ -147,11 +146,7 @@ class _Topology:
         self._add("policies", {"name": name, **concerned, "priority": priority, "definition": definition})
 
 
-def _check(queues: Sequence[str], queue_type: str, dead: str) -> None:
-    if queue_type not in QUEUE_TYPES:
-        raise ValueError(f"queue type `{queue_type}` is not one of {', '.join(QUEUE_TYPES)}")
-    if not queues:
-        raise ValueError("a Celery application without queues has nothing to declare")
+def _check(queues: Sequence[str], dead: str) -> None:
     for name in queues:
         if (
             name in (dead, TICK_QUEUE)

@@ -76,7 +76,7 @@ class DescribedHost(TypedDict):
     connection: str
     supervisor: NotRequired[str]
     """Absent for a host that was not probed, so that the filter fails instead of describing it."""
-    bind: NotRequired[str]
+    bind: str
     logs: str
     nodes: list[str]
     groups: list[str]
@@ -104,12 +104,8 @@ def stack_description(
     file. `hosts`: name, address, node (its address for other hosts), connection, supervisor, logs
     (directory), groups, watch_address (where Prometheus reads its
     watcher), workers and programs ({label of an application: its workers, or other programs, on this host}),
-    and whether it makes backups (backup) and runs Prometheus (monitors). The decisions alerts,
-    dead_letter_limit and default_logins may be left out; raises KeyError for another one that is missing.
+    and whether it makes backups (backup) and runs Prometheus (monitors). Raises KeyError for a missing key.
     """
-    # Callers of the filter may leave these keys out.
-    decisions = {"alerts": {}, "dead_letter_limit": 0, "default_logins": False, "own_logins": [], **decisions}
-    hosts = [{"nodes": [], "monitors": False, "backup": False, **host} for host in hosts]
     # Ansible passes the hosts in no fixed order.
     hosts = sorted(hosts, key=lambda host: (rank(host["groups"]), host["name"]))
 
@@ -165,7 +161,7 @@ def stack_description(
         watch_port=decisions["watch_port"],
         metrics=decisions["metrics"],
         default_logins=decisions["default_logins"],
-        own_flushing=decisions.get("own_flushing", False),
+        own_flushing=decisions["own_flushing"],
         unencrypted_cluster=decisions["unencrypted_cluster"],
         own_logins=tuple(decisions["own_logins"]),
     )
@@ -254,7 +250,7 @@ def _app(
             for host, worker in placed
         ),
         programs=tuple(
-            model.Program(program["name"], process.service, host["name"], process.port, host.get("bind", ""))
+            model.Program(program["name"], process.service, host["name"], process.port, host["bind"])
             for host in hosts
             for program in host["programs"][app["label"]]
             for process in processes(program, app["name"])

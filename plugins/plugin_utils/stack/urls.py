@@ -25,10 +25,8 @@ def amqp_urls(
 ) -> str:
     """Return the URLs of several brokers as Celery takes them, ``amqp://…;amqp://…``, tried in this order.
 
-    Raises ValueError for no host and for what ``amqp_url`` refuses.
+    Raises ValueError for what ``amqp_url`` refuses.
     """
-    if not hosts or isinstance(hosts, str):
-        raise ValueError(f"brokers are `{hosts}`, not a list of at least one host")
     return ";".join(amqp_url(user, password, host, port, vhost, tls) for host in hosts)
 
 
@@ -64,10 +62,8 @@ def redis_url(
 def sentinel_url(password: str, hosts: Sequence[str], port: int, db: int = 0) -> str:
     """Return ``sentinel://:password@host:port/db;…``, which Celery takes as a result backend.
 
-    Raises ValueError for no host and for what ``redis_url`` refuses.
+    Raises ValueError for what ``redis_url`` refuses.
     """
-    if not hosts or isinstance(hosts, str):
-        raise ValueError(f"sentinels are `{hosts}`, not a list of at least one host")
     return ";".join(
         redis_url(password, host, port, db).replace("redis://", "sentinel://", 1) for host in hosts
     )

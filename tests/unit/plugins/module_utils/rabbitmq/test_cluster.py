@@ -70,8 +70,6 @@ def test_a_client_tries_the_broker_beside_it_first_and_all_others_next() -> None
 def test_celery_is_given_every_broker() -> None:
     urls = amqp_urls("app", "a;b", ["q1", "q2"], 5672, "app")
     assert urls == "amqp://app:a%3Bb@q1:5672/app;amqp://app:a%3Bb@q2:5672/app"
-    with pytest.raises(ValueError, match="not a list"):
-        amqp_urls("app", "x", [], 5672, "app")
 
 
 def test_clients_of_several_brokers_notice_one_that_is_cut_off() -> None:

@@ -151,13 +151,11 @@ def test_dead_letters_may_be_looked_at_and_a_policy_of_the_user_s_wins() -> None
 @pytest.mark.parametrize(
     ("queues", "queue_type", "message"),
     [
-        ([], "quorum", "without queues"),
         (["a", "a"], "quorum", "`a` is listed twice"),
         (["tasks.dead"], "quorum", "`tasks.dead` is reserved"),
         (["rabbitry.ticks"], "quorum", "`rabbitry.ticks` is reserved"),
         (["celery_delayed_3"], "quorum", "`celery_delayed_3` is reserved"),
         (["amq.x"], "quorum", "`amq.x` is reserved"),
-        (["a"], "stream", "queue type `stream`"),
     ],
 )
 def test_what_would_break_the_topology_is_refused(queues: list[str], queue_type: str, message: str) -> None:

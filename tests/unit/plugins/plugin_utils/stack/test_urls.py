@@ -68,5 +68,3 @@ def test_each_sentinel_has_a_url_with_the_password() -> None:
     password = "p;@/:"
     urls = sentinel_url(password, ["10.0.0.1", "::1"], 26379, 2).split(";")
     assert urls == ["sentinel://:p%3B%40%2F%3A@10.0.0.1:26379/2", "sentinel://:p%3B%40%2F%3A@[::1]:26379/2"]
-    with pytest.raises(ValueError, match="not a list of at least one host"):
-        sentinel_url(password, [], 26379)
