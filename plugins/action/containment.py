@@ -314,17 +314,12 @@ def release(app: ContainedApp, image: str, root: Path) -> dict[str, object]:
     settings = app["image"]
     mounted = app["release"]["environment_file"]
     return {
+        **app["release"],
         "label": app["label"],
         "service": service.name,
         "image": image,
         "home": settings["home"],
         "account": settings["account"],
-        "module": app["release"]["module"],
-        "pools": app["release"]["pools"],
-        "beat": app["release"]["beat"],
-        "commands": app["release"]["commands"],
-        "seconds": app["release"]["seconds"],
-        "packages": app["release"]["packages"],
         "environment_file": f"{root / compose_files.FILES / service.name}{mounted}",
         "mounted": mounted,
     }

@@ -20,14 +20,11 @@ class ActionModule(ModuleRunner):
         result: dict[str, Any] = super().run(tmp, task_vars)
         arguments = dict(self._task.args)
         state = str(arguments.get("directory") or "")
-        if not state:
-            return {
-                **result,
-                **self.run_module("rabbitry.stack.installed_applications", arguments, task_vars),
-            }
-        if numbers.knows_applications(Path(state), arguments.get("labels") or []):
+        if state and numbers.knows_applications(Path(state), arguments.get("labels") or []):
             return {**result, "skipped": True}
         answer = self.run_module("rabbitry.stack.installed_applications", arguments, task_vars)
+        if not state:
+            return {**result, **answer}
         # The next description is made from the inventory, which may have lost an application since.
         for label, record in numbers.described(Path(state)).items():
             application_facts.remember(state, label, only_missing=True, db=record.db, module=record.module)

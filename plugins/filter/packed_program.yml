@@ -2,8 +2,10 @@
 DOCUMENTATION:
   name: packed_program
   author: The Rabbitry contributors
-  short_description: A Python program that runs a module of module_utils, such as `watch.service`, without other
-    files
-  description: A Python program that runs a module of module_utils, such as `watch.service`, without other files.
+  short_description: The text of a stand-alone Python script that runs the module `name`, with all that it imports
+    packed in
+  description: |-
+    The text of a stand-alone Python script that runs the module `name`, with all that it imports packed
+    in.
 EXAMPLES: |
-  {{ module | rabbitry.stack.packed_program }}
+  {{ name | rabbitry.stack.packed_program }}

@@ -11,17 +11,11 @@ from jinja2 import pass_context
 from jinja2.runtime import Context
 
 from ..module_utils.packages import libraries
+from ..module_utils.packing import pack
 from ..module_utils.rabbitmq import cluster, exported, objects
 from ..module_utils.releases import shell_environment
 from ..module_utils.stack.host_order import host_order
-from ..plugin_utils import (
-    backup_key,
-    controller_files,
-    host_reports,
-    packed_modules,
-    role_entries,
-    server_settings,
-)
+from ..plugin_utils import backup_key, controller_files, host_reports, role_entries, server_settings
 from ..plugin_utils.inventory import environment, variable_files
 from ..plugin_utils.inventory.unasked import unasked
 from ..plugin_utils.plan import refit
@@ -75,7 +69,6 @@ FILTERS: dict[str, Callable[..., Any]] = {
         loader_variables.celery_app_variables,
         loader_variables.celery_loader_variables,
         managed_addresses.managed_server,
-        packed_modules.packed_program,
         prometheus.prometheus_files,
         rabbitmq_vendor.rabbitmq_vendor,
         refit.plan_differences,
@@ -103,6 +96,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "celery_watched": celery_workers.watched,
     "definitions_document": objects.document,
     "layout": layout.host_layout,
+    "packed_program": pack.script,
     "survivor_refusal": cluster.refusal,
     "whole_export": exported.whole,
 }

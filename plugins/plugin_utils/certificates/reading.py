@@ -74,7 +74,7 @@ def fault(
         private = serialization.load_pem_private_key(key.encode(), None)
     except (TypeError, ValueError):
         return "has a key that cannot be read: it must be PEM, without a password"
-    if _public(private.public_key()) != _public(chain[0].public_key()):
+    if private.public_key() != chain[0].public_key():
         return "does not match its private key"
     at = at or authority.now()
     if chain[0].not_valid_after_utc <= at:
@@ -92,7 +92,7 @@ def is_key_of(certificate: str, key: str) -> bool:
     """Whether `key` is the private key of `certificate`; both are PEM."""
     try:
         public = serialization.load_pem_private_key(key.encode(), None).public_key()
-        return _public(public) == _public(x509.load_pem_x509_certificate(certificate.encode()).public_key())
+        return public == x509.load_pem_x509_certificate(certificate.encode()).public_key()
     except (TypeError, ValueError):
         return False
 
@@ -134,10 +134,3 @@ def _common_name(name: x509.Name) -> str:
     """Return the common name (CN) of a subject or issuer, or its whole distinguished name if it has no CN."""
     common = name.get_attributes_for_oid(x509.NameOID.COMMON_NAME)
     return str(common[0].value) if common else name.rfc4514_string()
-
-
-def _public(key: object) -> bytes:
-    bytes_of: bytes = key.public_bytes(  # type: ignore[attr-defined]
-        serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo
-    )
-    return bytes_of

@@ -14,9 +14,9 @@ from ...module_utils.host import files
 SUFFIXES = ("", ".yml", ".yaml", ".json")
 
 
-def folder_of(inventory: Path, kind: str = "group_vars") -> Path:
-    """The folder group_vars, or host_vars, of an inventory's file or folder."""
-    return (inventory if inventory.is_dir() else inventory.parent) / kind
+def folder_of(inventory: Path) -> Path:
+    """The folder group_vars of an inventory's file or folder."""
+    return (inventory if inventory.is_dir() else inventory.parent) / "group_vars"
 
 
 def file_for(folder: Path, name: str, variable: str = "", new: str = "stack.yml") -> Path:

@@ -34,7 +34,7 @@ VARIABLE = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 
 Groups = Mapping[str, list[str]]
 
-# The variables that are computed from other ones.
+# Variables that only repeat a part of the plan, for use in others.
 COMPUTED = ("stack_app_broker_url", "stack_app_backend_url", "stack_app_redis_url")
 
 

@@ -46,8 +46,6 @@ PLAN = "rabbitry_plan"
 NO_PLAN_YET = trust_as_template(f"{{{{ undef() | mandatory('{WAITS}') }}}}")
 # Variables whose defaults generate a secret below `stack_state_dir`.
 GENERATED = [name for name in STACK if name.endswith(("_password", "_secret_key", "_cookie"))]
-# Variables that only repeat a part of the plan, for use in others.
-URLS = ("stack_app_broker_url", "stack_app_backend_url", "stack_app_redis_url")
 # In the place of applications that cannot be planned, so that a stack can still be stopped or removed.
 ONE_QUEUE = {"stack_apps": [], "stack_queues": ["default"], "stack_workers": []}
 EMPTY = {"str": "", "path": "", "raw": "", "bool": False, "list": [], "dict": {}}
@@ -116,7 +114,7 @@ def planned(resolver: Resolver, *, makes_keys: bool = False) -> Planned:
         is_waiting = any(project.kind == "needs_plan" for project in of_projects)
         if is_waiting:
             entries, of_projects = gatherer.entries(shared, values, made)
-        if is_waiting or late.keys() - set(URLS):
+        if is_waiting or late.keys() - set(variables.COMPUTED):
             made, failures = gatherer.plan(values, entries)
     checked, refused = variables.read_model(values)
     stack = variables.as_stack(clear_unasked(checked, given))

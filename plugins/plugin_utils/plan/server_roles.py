@@ -66,11 +66,7 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
     own_node = cluster_nodes.node_name(decisions.stack_address, servers.is_clustered)
     topology = applications.apps_topology(apps, decisions.stack_dead_letter_limit)
     vhosts = [*applications.app_vhosts(apps), *entries.vhosts(decisions.stack_vhosts)]
-    users = applications.app_users(apps)
-    for app, user in zip(apps, users, strict=True):
-        # Flower asks the management API for the lengths of the queues. It shows no other virtual host.
-        user["tags"] = ["management"] if app["flower"] else []
-    users += accounts.broker_users
+    users = applications.app_users(apps) + accounts.broker_users
     if decisions.stack_default_logins:
         vhosts += [] if GUEST_VHOST in (vhost["name"] for vhost in vhosts) else [{"name": GUEST_VHOST}]
         guest = {"name": GUEST, "password": GUEST, "tags": [], "permissions": entries.on_all([GUEST_VHOST])}

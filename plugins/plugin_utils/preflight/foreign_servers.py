@@ -13,7 +13,7 @@ from ...module_utils.in_application.named_brokers import Named
 from ...module_utils.messages.phrases import counted, some_names
 from ..fault import Fault
 from ..schema.ports import SERVER_PORTS
-from ..server_settings import is_loopback
+from ..server_settings import is_loopback, with_port
 from .macos import is_mac
 from .ports import ANY, freeing_command, held_port_fault, judge_ports
 from .wanted import Wanted
@@ -134,7 +134,7 @@ def _use(server: ForeignServer, seen: HostFacts, wanted: Wanted) -> list[Choice]
     reachable = [address for address in addresses if not is_loopback(address)]
     is_on_loopback = not reachable or reachable != addresses or bool(ANY & set(addresses))
     host = wanted.address or ("localhost" if is_on_loopback else reachable[0])
-    place = f"[{host}]:{contents['port']}" if ":" in host else f"{host}:{contents['port']}"
+    place = with_port(host, contents["port"])
     own, is_redis = _as_broker(server, wanted), server["server"] == "redis"
 
     def choice(text: str, chosen: Contents, more: Sequence[str] = (), effect: str = "") -> Choice:

@@ -224,7 +224,8 @@ def app_users(applications: Iterable[App]) -> list[Definition]:
         {
             "name": app["user"],
             "password": app["password"],
-            "tags": [],
+            # Flower asks the management API for the lengths of the queues. It shows no other virtual host.
+            "tags": ["management"] if app["flower"] else [],
             "permissions": rabbitmq_entries.on_all([app["vhost"]]),
         }
         for app in applications

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from ...module_utils.services.site import OF_RELEASE, SERVERS
 from ..schema.stack_types import Program
 from ..schema.workers import PROGRAM
+from ..server_settings import with_port
 from .celery_settings import STOPPING
 from .celery_workers import memory_limit
 
@@ -65,7 +66,7 @@ def listening_variables(program: Program, process: Process, bind: str, run: str)
     if not process.port:
         return {}
     bind = bind or "0.0.0.0"
-    return {"PORT": str(process.port), "BIND": bind, "ADDRESS": f"{_bracket_ipv6(bind)}:{process.port}"}
+    return {"PORT": str(process.port), "BIND": bind, "ADDRESS": with_port(bind, process.port)}
 
 
 def with_options(given: Sequence[str], names: Iterable[str]) -> list[str]:
@@ -152,7 +153,3 @@ def _ready(program: Program, listens: Mapping[str, str]) -> dict[str, str]:
         url = f"http://{address}{':' if 'SOCKET' in listens else ''}{program['health']}"
         return {"http": url, "domain": program.get("domain") or OF_RELEASE}
     return {"file": listens["SOCKET"]} if "SOCKET" in listens else {"tcp": address}
-
-
-def _bracket_ipv6(address: str) -> str:
-    return f"[{address}]" if ":" in address else address

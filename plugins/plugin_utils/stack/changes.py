@@ -16,7 +16,7 @@ from ..schema.app_types import App, DeclaredApp
 from .application_report import Report
 from .brokers import RABBITMQ
 from .celery_settings import BROKER_FAILOVER, CONSUMER_TIMEOUT, STOPPING
-from .celery_topology import DELIVERY_LIMIT
+from .celery_topology import DELIVERY_LIMIT, type_of
 from .celery_workers import options, without_heartbeat
 from .fitting import PLAIN_QUEUE, Surroundings
 from .loader_variables import CONFIRMS, ENCRYPTION, LATE, SENTINELS, STACK, TRANSPORT, VISIBILITY
@@ -175,9 +175,7 @@ def _broker(app: App, asked: DeclaredApp, around: Surroundings) -> Iterator[Chan
         yield Change("delivery limit", None, DELIVERY_LIMIT, "a task that always kills its child ends", "")
         yield Change(f"{TRANSPORT}.client_name", None, "the worker's name", "`status` shows who waits", "")
         return
-    quorum = [
-        name for name, queue in app["declared"].items() if queue["arguments"].get("x-queue-type") == "quorum"
-    ]
+    quorum = [name for name, queue in app["declared"].items() if type_of(queue) == "quorum"]
     if app["imposed_type"] == "quorum" and quorum:
         reason = KEPT if app["defaults"] == STACK and not asked["queue_type"] else QUORUM
         yield Change("x-queue-type", "classic", "quorum", *reason)
