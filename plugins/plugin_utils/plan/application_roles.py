@@ -66,6 +66,7 @@ class Flower:
     bind: str
     reach: str
     task_events: bool
+    metrics_login: bool
     password: str
     certificate: Mapping[str, str]
     ca_file: str
@@ -259,6 +260,7 @@ def _flower(servers: Servers, app: App, accounts: Accounts) -> Flower:
         reach=servers.reach if servers.flower_uses_tls else "",
         certificate=servers.inputs.stored.certificate if servers.flower_uses_tls else {},
         task_events="flower" in app["task_records"] if task_events is None else task_events,
+        metrics_login=servers.guards_ports,
         password=accounts.password_of(app, "flower"),
         ca_file=_trusted_file(servers, app),
         broker_api=f"{api}/api/" if api else "",

@@ -18,6 +18,7 @@ from .servers import LOOPBACK, Servers
 
 @dataclass(frozen=True, kw_only=True, repr=False)
 class Watch:
+    bind: str
     stack_file: str
     secrets: Mapping[str, str]
     program: str
@@ -32,6 +33,7 @@ def watch(servers: Servers, accounts: Accounts) -> Watch:
     gets_all = "brokers" in servers.host_groups or servers.managed
     reading = {account: accounts.passwords[account] for account in ("monitor", "redis")}
     return Watch(
+        bind=LOOPBACK if watcher_address(servers) == LOOPBACK else servers.bind_without_login,
         stack_file=str(servers.inputs.controller.documents / "stack.json"),
         secrets=accounts.of_services if gets_all else reading,
         program="./inv" if servers.inputs.controller.is_checkout else "rabbitry",

@@ -21,7 +21,6 @@ from .application_roles import (
 )
 from .containers import Containers, containers
 from .inputs import Inputs
-from .ports import Ports, ports
 from .servers import Servers
 
 
@@ -67,7 +66,6 @@ class Plan:
     watch: host_roles.Watch
     monitoring: host_roles.Monitoring
     backup: host_roles.Backup
-    ports: Ports
 
     groups: list[str]
     """The host's groups, without `brokers` when the stack runs no RabbitMQ."""
@@ -123,7 +121,6 @@ def plan(inputs: Inputs, current: str = "", also_kept: Sequence[str] = ()) -> Pl
         watch=host_roles.watch(servers, logins),
         monitoring=monitoring,
         backup=backup,
-        ports=ports(servers),
         groups=servers.host_groups,
         root=str(inputs.controller.root),
         home=home,

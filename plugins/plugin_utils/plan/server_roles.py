@@ -20,7 +20,7 @@ from ..stack.rabbitmq_releases import series_pins
 from .accounts import Accounts
 from .containers import in_directory
 from .redis_users import redis_users
-from .servers import BACKEND_CONTAINER, Servers
+from .servers import BACKEND_CONTAINER, LOOPBACK, Servers
 
 MIB = 1024**2
 
@@ -28,6 +28,9 @@ MIB = 1024**2
 @dataclass(frozen=True, kw_only=True, repr=False)
 class Rabbitmq:
     bind: str
+    distribution_bind: str
+    metrics_bind: str
+    anonymous_login: bool
     reach: str
     ctl: str
     ledger_dir: str
@@ -78,8 +81,12 @@ def rabbitmq(servers: Servers, apps: Sequence[App], accounts: Accounts) -> Rabbi
 
     extra_queues = entries.typed_queues(with_vhost(decisions.stack_extra_queues), apps[0]["queue_type"])
     metrics = ["rabbitmq_prometheus"] if decisions.stack_metrics else []
+    has_peers = servers.is_contained or servers.is_clustered
     return Rabbitmq(
         bind=servers.server_bind,
+        distribution_bind=servers.bind_without_login if has_peers else LOOPBACK,
+        metrics_bind="" if servers.bind_without_login == servers.server_bind else servers.bind_without_login,
+        anonymous_login=not servers.guards_ports,
         reach=servers.reach,
         ctl=in_directory(servers, "bin/rabbitmqctl"),
         ledger_dir=in_directory(servers, "ledger"),

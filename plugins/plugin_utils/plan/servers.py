@@ -149,6 +149,22 @@ class Servers:
         return EVERYWHERE if self.is_contained else self.bind
 
     @property
+    def guards_ports(self) -> bool:
+        """Whether access to the ports that need no login, such as those for metrics, is restricted."""
+        return self.decisions.stack_ports != "open"
+
+    @property
+    def bind_without_login(self) -> str:
+        """The address on which ports without a login listen. With several hosts that is `stack_address`,
+        unless `stack_bind` names another one, or all addresses for ports that are not guarded.
+        """
+        asked = self.decisions.stack_bind
+        is_limited = asked == EVERYWHERE and self.guards_ports and self.inputs.host.has_address
+        if len(self.hosts) > 1 and (is_limited or not asked):
+            return self.decisions.stack_address
+        return self.service_bind
+
+    @property
     def reach(self) -> str:
         """The address at which a role connects to the server that it sets up; "" means the
         listening address.

@@ -24,9 +24,6 @@ wiring_controller_files: "{{ ansible_inventory_sources | first | rabbitry.stack.
 
 # The role rabbitmq.
 rabbitmq_package_source: "{{ stack_rabbitmq_source }}"
-rabbitmq_distribution_bind: "{{ rabbitry_plan.ports.rabbitmq_distribution_bind }}"
-rabbitmq_metrics_bind: "{{ rabbitry_plan.ports.rabbitmq_metrics_bind }}"
-rabbitmq_anonymous_login: "{{ rabbitry_plan.ports.rabbitmq_anonymous_login }}"
 # A stack deletes policies and parameters only with `stack_prune`, and logins at the end of its run.
 rabbitmq_remove_unlisted: "{{ stack_prune }}"
 
@@ -50,10 +47,6 @@ flower_app: "{{ wiring_app.name }}"
 flower_port: "{{ wiring_app.flower_port }}"
 flower_url_prefix: "{{ wiring_app.flower_url_prefix }}"
 flower_user_name: "{{ stack_flower_user }}"
-flower_metrics_login: "{{ rabbitry_plan.ports.flower_metrics_login }}"
-
-# The role watch.
-watch_bind: "{{ rabbitry_plan.ports.watch_bind }}"
 
 # The role backup.
 backup_key: "{{ query('ansible.builtin.file', *(rabbitry_plan.backup.key_files | map('expanduser'))) | join }}"

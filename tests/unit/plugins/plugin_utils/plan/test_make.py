@@ -48,11 +48,11 @@ def test_clients_of_a_cluster_know_all_servers_and_wait_for_none() -> None:
 
 def test_a_node_of_a_cluster_listens_for_the_others_and_tries_itself_first() -> None:
     plan = planned(CLUSTER, "q2", stack_bind="0.0.0.0")
-    assert (plan.rabbitmq.node_name, plan.ports.rabbitmq_distribution_bind) == ("rabbit@q2.lan", "0.0.0.0")
+    assert (plan.rabbitmq.node_name, plan.rabbitmq.distribution_bind) == ("rabbit@q2.lan", "0.0.0.0")
     assert plan.rabbitmq.cluster_nodes == [f"rabbit@q{n}.lan" for n in (1, 2, 3)]
     assert places(plan.by_app["app"].celery_app.broker_url)[0] == "amqp://q2.lan:5672"
     assert plan.redis.address == "q2.lan"
-    assert planned(stack_bind="0.0.0.0").ports.rabbitmq_distribution_bind == "127.0.0.1"
+    assert planned(stack_bind="0.0.0.0").rabbitmq.distribution_bind == "127.0.0.1"
 
 
 @pytest.mark.parametrize(
@@ -125,7 +125,7 @@ def test_only_a_host_with_a_broker_gets_the_administrators_password() -> None:
 
 def test_the_watcher_listens_beyond_its_host_only_for_a_prometheus_elsewhere() -> None:
     groups = {**CLUSTER, "monitoring": ["w1"]}
-    binds = {on: planned(groups, on, stack_bind="0.0.0.0").ports.watch_bind for on in ("w1", "w2")}
+    binds = {on: planned(groups, on, stack_bind="0.0.0.0").watch.bind for on in ("w1", "w2")}
     assert binds == {"w1": "127.0.0.1", "w2": "0.0.0.0"}
 
 

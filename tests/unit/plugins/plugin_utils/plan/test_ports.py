@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import astuple
-
 import pytest
 
 from tests.unit.shared.stack.plans import ALONE, CLUSTER, planned
@@ -12,6 +10,13 @@ GROUPS = CLUSTER | {"monitoring": ["w1"], "dashboard": ["q1"]}
 UNSET = {"stack_bind": "", "stack_tls": ""}
 MANAGED = {"stack_broker_url": "amqp://u:p@mq/shop", "stack_backend_url": "redis://cache/0"}
 GUARDED = ("q1.lan", "q1.lan", False, True, "q1.lan")
+
+
+def without_login(plan):
+    """What the roles are given for the ports that need no login."""
+    rabbitmq, (roles,) = plan.rabbitmq, plan.by_app.values()
+    of_broker = rabbitmq.distribution_bind, rabbitmq.metrics_bind, rabbitmq.anonymous_login
+    return (*of_broker, roles.flower.metrics_login, plan.watch.bind)
 
 
 @pytest.mark.parametrize(
@@ -26,16 +31,16 @@ GUARDED = ("q1.lan", "q1.lan", False, True, "q1.lan")
 )
 def test_the_ports_without_a_login_in_a_cluster(has_address, decisions, expected):
     plan = planned(GROUPS, "q1", host={"has_address": has_address}, **{"stack_bind": "0.0.0.0", **decisions})
-    assert astuple(plan.ports) == expected
+    assert without_login(plan) == expected
 
 
 def test_a_single_host_reads_its_metrics_on_loopback():
-    ports = planned(ALONE, host={"has_address": True}, stack_bind="0.0.0.0").ports
-    assert astuple(ports) == ("127.0.0.1", "", False, True, "127.0.0.1")
+    plan = planned(ALONE, host={"has_address": True}, stack_bind="0.0.0.0")
+    assert without_login(plan) == ("127.0.0.1", "", False, True, "127.0.0.1")
 
 
 def test_containers_are_guarded_too():
-    assert astuple(planned(stack_runs_on="compose", **UNSET).ports)[:4] == ("0.0.0.0", "", False, True)
+    assert without_login(planned(stack_runs_on="compose", **UNSET))[:4] == ("0.0.0.0", "", False, True)
 
 
 @pytest.mark.parametrize(
