@@ -12,8 +12,8 @@ from urllib.parse import quote
 from ..host.layout import SUDO
 from ..messages.errors import HintedError
 from .definitions import Change, conflict, conflicts, selection
-from .management_api import ApiError, Management, ManagementError, Unreachable, Untrusted
-from .objects import LIMITS, Fields, Identity
+from .management_api import ApiError, Management, ManagementError, Unreachable, Untrusted, api_path
+from .objects import LIMITS, Fields, Identity, identity
 
 LOG_LINES = 30
 NODES = "/api/nodes?columns=name,running"
@@ -70,7 +70,7 @@ class Broker:
                 return self.api.wait(seconds)
             except Untrusted:
                 # Files that were replaced are read within two minutes, or now.
-                self._ctl("eval", "ssl:clear_pem_cache().")
+                self.ctl("eval", "ssl:clear_pem_cache().")
                 return self.api.wait(seconds)
         except Unreachable as error:
             message = f"RabbitMQ's management API does not answer: {error}"
@@ -90,12 +90,12 @@ class Broker:
         try:
             return self.read(seconds)
         except LoginRefused:
-            self._ctl("await_startup", "--timeout", str(int(seconds)))
+            self.ctl("await_startup", "--timeout", str(int(seconds)))
             return self.read(seconds)
 
     def import_document(self, path: str) -> None:
         """Import a definitions document by rabbitmqctl, which needs no login."""
-        self._ctl("import_definitions", path)
+        self.ctl("import_definitions", path)
 
     def send(self, declared: Fields, changes: list[Change]) -> None:
         """Make the ``changes`` in the broker: import the changed part of the ``declared`` definitions, and
@@ -104,7 +104,7 @@ class Broker:
         for change in changes:
             if change.kind == "parameters" and change.after is None and change.before:
                 for limit in change.before["value"]:
-                    self.delete(f"/api/vhost-limits/{quote(change.identity[0], safe='')}/{limit}")
+                    self.delete(api_path("vhost-limits", change.identity[0], limit))
         parts = selection(declared, changes)
         # The broker checks a document against the present limits, so new limits are loaded first.
         limits = [parameter for parameter in parts.get("parameters", []) if parameter["component"] == LIMITS]
@@ -116,18 +116,18 @@ class Broker:
             self._name_invalid(declared, changes)
             raise
         for change in changes:
-            name = quote(change.identity[0], safe="")
+            name = change.identity[0]
             if change.kind == "vhosts" and change.before and change.after:
-                self._request("PUT", f"/api/vhosts/{name}", change.after)
+                self._request("PUT", api_path("vhosts", name), change.after)
             elif change.kind == "bindings" and change.after is None:
                 for path in binding_paths(self, change.identity):
                     self.delete(path)
             elif change.kind == "users" and change.after is None:
-                self.delete(f"/api/users/{name}")
+                self.delete(api_path("users", name))
             elif change.kind == "users" and change.before and change.after:
                 # A document can add limits to a user, but not remove any.
                 for limit in change.before["limits"].keys() - change.after["limits"].keys():
-                    self.delete(f"/api/user-limits/{name}/{limit}")
+                    self.delete(api_path("user-limits", name, limit))
         self.disconnect(changes)
 
     def _name_invalid(self, declared: Fields, changes: list[Change]) -> None:
@@ -160,7 +160,7 @@ class Broker:
 
     def close_connection(self, connection: str) -> None:
         """Close the connection with this name. Raises BrokerError."""
-        self.delete(f"/api/connections/{quote(connection, safe='')}?disable_stats=true")
+        self.delete(f"{api_path('connections', connection)}?disable_stats=true")
 
     def refuse_conflicts(
         self, changes: list[Change], exported: Fields, stay: Mapping[Identity, str] | None = None
@@ -192,18 +192,10 @@ class Broker:
             # While a node is down, RabbitMQ 3.10 and 3.11 silently skip a document's queues and bindings.
             for queue in queues:
                 properties = {key: queue[key] for key in ("durable", "auto_delete", "arguments")}
-                self.put(f"/api/queues/{_path(queue['vhost'], queue['name'])}", properties)
+                self.put(api_path("queues", queue["vhost"], queue["name"]), properties)
             for binding in bindings:
-                path = _path(
-                    binding["vhost"],
-                    "e",
-                    binding["source"],
-                    binding["destination_type"][0],
-                    binding["destination"],
-                )
-                self._request(
-                    "POST", f"/api/bindings/{path}", {k: binding[k] for k in ("routing_key", "arguments")}
-                )
+                properties = {key: binding[key] for key in ("routing_key", "arguments")}
+                self._request("POST", _between(identity("bindings", binding)), properties)
 
     def get(self, path: str) -> Any:
         """Send a GET request and return the answer. Raises BrokerError."""
@@ -244,8 +236,9 @@ class Broker:
             raise BrokerError(message, f"{SUDO}rabbitmq-diagnostics status", log)
         return output
 
-    def _ctl(self, *words: str) -> None:
-        self.tool("rabbitmqctl", "--quiet", *words)
+    def ctl(self, *words: str) -> str:
+        """Run ``rabbitmqctl --quiet`` and return its output. Raises BrokerError."""
+        return self.tool("rabbitmqctl", "--quiet", *words)
 
     def _refused(self, error: Exception) -> BrokerError:
         message = f"RabbitMQ at {self.api.url} refused a request of user `{self.username}`: {error}"
@@ -293,8 +286,7 @@ def binding_paths(broker: Broker, binding: Identity) -> list[str]:
     """Return the management API's paths for deleting the broker's bindings that match the identity
     ``binding`` (vhost, source, destination, routing key, arguments); [] when there is none.
     """
-    vhost, source, to, destination = (quote(part, safe="") for part in binding[:4])
-    between = f"/api/bindings/{vhost}/e/{source}/{to[0]}/{destination}"
+    between = _between(binding)
     key, arguments = binding[4], json.loads(binding[5])
     return [
         f"{between}/{quote(found['properties_key'], safe='')}"
@@ -303,8 +295,10 @@ def binding_paths(broker: Broker, binding: Identity) -> list[str]:
     ]
 
 
-def _path(*names: str) -> str:
-    return "/".join(quote(name, safe="") for name in names)
+def _between(binding: Identity) -> str:
+    """The API's path of all bindings that have the source and the destination of this one."""
+    vhost, source, to, destination = binding[:4]
+    return api_path("bindings", vhost, "e", source, to[0], destination)
 
 
 def administrator_password(declared: Fields, username: str) -> str:

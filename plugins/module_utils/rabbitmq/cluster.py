@@ -6,20 +6,19 @@ import json
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
-from urllib.parse import quote
 
 from ..host.layout import SUDO
 from ..version import numbers
 from ..waiting import wait_while
-from . import drained, management_api
-from .broker import Broker, BrokerError
+from . import drained
+from .broker import NODES, Broker, BrokerError
+from .management_api import ManagementError, Unreachable, api_path
 
 PAUSE = 0.5
 # Seconds in which a queue's replica starts on a running node; one with a damaged log never does.
 REPLICA_START = 30
 # The smallest cluster that keeps a quorum without one node; a smaller one need not wait for it.
 MAJORITY = 3
-NODES = "/api/nodes?columns=name,running"
 QUEUES = "/api/queues?columns=name,vhost,type,members,online,leader"
 # Erlang for the data of `rabbitmqctl list_queues`, which would have to be started for each virtual host.
 ONLINE = """
@@ -145,7 +144,7 @@ class Members:
             return []
         running = {str(member["name"]) for member in self.broker.get(NODES) if member.get("running")}
         # The API cannot tell: it shows every member on a running node as online.
-        said = self.broker.tool("rabbitmqctl", "--quiet", "--formatter=json", "eval", ONLINE)
+        said = self.broker.ctl("--formatter=json", "eval", ONLINE)
         return [
             (queue, node)
             for queue in json.loads(said)["value"]
@@ -186,7 +185,7 @@ class Members:
         if any(node in (queue.get("members") or []) for queue in self.broker.get(QUEUES)):
             # What `rabbitmq-queues shrink` did before 4.3, which refuses to do it for a node that is down.
             atom = f"binary_to_atom({_binary(node)}, utf8)"
-            self.broker.tool("rabbitmqctl", "--quiet", "eval", f"rabbit_quorum_queue:shrink_all({atom}).")
+            self.broker.ctl("eval", f"rabbit_quorum_queue:shrink_all({atom}).")
             done.append(f"members on {node}")
         if node in is_running:
             self.broker.tool("rabbitmqctl", "forget_cluster_node", node)
@@ -219,16 +218,16 @@ class Members:
     def _change(self, action: str, queue: Queue, node: str) -> None:
         """Add a queue's member on `node`, or delete it; `action` is `add` or `delete`."""
         words = (f"{action}_member", "--vhost", queue["vhost"], queue["name"], node)
-        place = "/".join(quote(str(queue[key]), safe="") for key in ("vhost", "name"))
+        path = api_path("queues", "quorum", queue["vhost"], queue["name"], "replicas", action)
         method = "POST" if action == "add" else "DELETE"
         try:
-            self.broker.api.request(method, f"/api/queues/quorum/{place}/replicas/{action}", {"node": node})
-        except management_api.ManagementError as error:
+            self.broker.api.request(method, path, {"node": node})
+        except ManagementError as error:
             # The API has had this only since RabbitMQ 3.13.
             if error.status not in (404, 405):
                 raise BrokerError(str(error)) from error
             self._as("rabbitmq-queues", *words)
-        except management_api.Unreachable as error:
+        except Unreachable as error:
             raise BrokerError(str(error)) from error
 
     @staticmethod
@@ -297,19 +296,12 @@ def recover_single_node(broker: Broker, node: str, nodes: Sequence[str], seconds
     ]
     lost = [queue for queue in queues if node not in (queue.get("members") or [])]
     for start in range(0, len(incomplete), AT_ONCE):
-        answer = broker.tool(
-            "rabbitmqctl", "--quiet", "eval", shrink_expression(incomplete[start : start + AT_ONCE])
-        )
+        answer = broker.ctl("eval", shrink_expression(incomplete[start : start + AT_ONCE]))
         if answer.strip() != "ok":
             raise BrokerError(f"RabbitMQ did not remove the lost members: {answer.strip()}", "./inv nodes")
-    broker.tool(
-        "rabbitmqctl",
-        "--quiet",
-        "eval",
-        FORGET % ", ".join(_binary(other) for other in nodes if other != node),
-    )
+    broker.ctl("eval", FORGET % ", ".join(_binary(other) for other in nodes if other != node))
     for queue in lost:
-        broker.delete(f"/api/queues/{quote(queue['vhost'], safe='')}/{quote(queue['name'], safe='')}")
+        broker.delete(api_path("queues", queue["vhost"], queue["name"]))
     return [
         f"queue {queue['name']}: {len(queue['members']) - 1} lost members removed" for queue in incomplete
     ] + [f"queue {queue['name']}: lost, since it had no member here" for queue in lost]

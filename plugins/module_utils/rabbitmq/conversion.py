@@ -11,14 +11,15 @@ import math
 import time
 from collections.abc import Collection, Sequence
 from contextlib import suppress
-from urllib.parse import quote, urlsplit
+from urllib.parse import urlsplit
 
 from ..network import tls
 from ..records.ledger import Entry
 from . import amqp
 from .broker import NODES, Broker, BrokerError, administrator_password
 from .definitions import Change, compare, dead_letters, with_type_of
-from .objects import CONVERTING, LIMITS, TICK_QUEUE, Fields, document, identity, objects
+from .management_api import api_path
+from .objects import CONVERTING, LIMITS, TICK_QUEUE, Fields, bindings_to, document, identity, objects
 from .queue_totals import lengths
 from .renewal import PAUSE, PRIORITY, declared_queues, with_other_consumers
 
@@ -102,12 +103,7 @@ class Conversion:
         """
         missing = {identity("queues", one): one for one in self._document["queues"]}
         missing = {key: queue for key, queue in missing.items() if key not in self._existing}
-        bindings = [
-            binding
-            for binding in self._document["bindings"]
-            if binding["destination_type"] == "queue"
-            and (binding["vhost"], binding["destination"]) in missing
-        ]
+        bindings = bindings_to(missing, self._document)
         exchanges = self._document["exchanges"]
         self._broker.load({"exchanges": exchanges, "queues": [*missing.values()], "bindings": bindings})
 
@@ -115,7 +111,7 @@ class Conversion:
         """Move the messages of a virtual host's classic queues to temporary ones, and replace the queues."""
         classic = [change.identity[1] for change in self.changes if change.identity[0] == vhost]
         queues = [one for one in self._document["queues"] if one["vhost"] == vhost and one["name"] in classic]
-        self._broker.put(_policy_path(vhost), POLICY)
+        self._broker.put(api_path("policies", vhost, CONVERTING), POLICY)
         for queue in queues:
             # With the queue's own arguments, so that RabbitMQ refuses wrong ones before anything is deleted.
             if connection.count(temporary_name(queue["name"])) is None:
@@ -124,14 +120,10 @@ class Conversion:
             # Most messages move while the clients are still connected.
             waiting, _ = connection.count(name) or (0, 0)
             self._move(connection, name, temporary_name(name), waiting)
-        bindings = [
-            binding
-            for binding in self._broker.read(0)["bindings"]
-            if (binding["vhost"], binding["destination_type"]) == (vhost, "queue")
-            and binding["destination"] in classic
-        ]
+        converted = {(vhost, name) for name in classic}
+        bindings = bindings_to(converted, self._broker.read(0))
         # No client sends to the dead letters, and a quorum queue repeats one that finds no queue.
-        is_used = not {(vhost, name) for name in classic} <= dead_letters(self._declared)
+        is_used = not converted <= dead_letters(self._declared)
         try:
             if is_used:
                 self._close_clients(vhost, connection)
@@ -141,7 +133,7 @@ class Conversion:
             raise
         # After an error from here on the clients stay out: a queue may be missing.
         for queue in queues:
-            self._broker.delete(f"{_path(vhost, queue['name'])}?if-empty=true&if-unused=true")
+            self._broker.delete(f"{api_path('queues', vhost, queue['name'])}?if-empty=true&if-unused=true")
             own = [binding for binding in bindings if binding["destination"] == queue["name"]]
             self._broker.load({"queues": [queue], "bindings": own})
         # A client that names no type is refused until the virtual host has its new default.
@@ -152,8 +144,8 @@ class Conversion:
     def _move_back(self, connection: amqp.Connection, vhost: str, names: Sequence[str]) -> None:
         for name in names:
             self._move(connection, temporary_name(name), name)
-            self._broker.delete(_path(vhost, temporary_name(name)))
-        self._broker.delete(_policy_path(vhost))
+            self._broker.delete(api_path("queues", vhost, temporary_name(name)))
+        self._broker.delete(api_path("policies", vhost, CONVERTING))
 
     def _move(self, connection: amqp.Connection, source: str, target: str, enough: float = math.inf) -> None:
         """Move messages until `source` has no ready one, or `enough` have moved."""
@@ -178,7 +170,7 @@ class Conversion:
 
     def _close_clients(self, vhost: str, own: amqp.Connection) -> None:
         """Refuse new connections to a virtual host, and close all but `own`."""
-        self._broker.put(_limit_path(vhost), {"value": 0})
+        self._broker.put(api_path("vhost-limits", vhost, LIMIT), {"value": 0})
         for _ in range(int(PATIENCE / PAUSE)):
             if not (names := self._clients(vhost, own)):
                 return
@@ -199,7 +191,7 @@ class Conversion:
 
     def _admit_clients(self, vhost: str) -> None:
         """Give a virtual host its declared limit of connections, or else the one that it had."""
-        path, limit = _limit_path(vhost), _limit(self._document, vhost)
+        path, limit = api_path("vhost-limits", vhost, LIMIT), _limit(self._document, vhost)
         # An interrupted run leaves the limit 0.
         limit = (_limit(self._exported, vhost) or None) if limit is None else limit
         if limit is not None:
@@ -222,15 +214,3 @@ def _limit(definitions: Fields, vhost: str) -> int | None:
 
 def _type(queue: Fields) -> str:
     return str(queue["arguments"]["x-queue-type"])
-
-
-def _path(vhost: str, queue: str) -> str:
-    return f"/api/queues/{quote(vhost, safe='')}/{quote(queue, safe='')}"
-
-
-def _limit_path(vhost: str) -> str:
-    return f"/api/vhost-limits/{quote(vhost, safe='')}/{LIMIT}"
-
-
-def _policy_path(vhost: str) -> str:
-    return f"/api/policies/{quote(vhost, safe='')}/{CONVERTING}"

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from urllib.parse import quote
-
 from .broker import Broker
+from .management_api import api_path
 from .objects import Fields
 
 
@@ -19,5 +18,5 @@ def enable(broker: Broker, check: bool) -> list[str]:
     """Enable all stable flags, which later releases require, and return their names. Raises BrokerError."""
     wanted = disabled(broker.get("/api/feature-flags"))
     for name in () if check else wanted:
-        broker.put(f"/api/feature-flags/{quote(name, safe='')}/enable", {"name": name})
+        broker.put(api_path("feature-flags", name, "enable"), {"name": name})
     return wanted

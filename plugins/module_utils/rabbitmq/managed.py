@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
-from urllib.parse import quote
 
 from . import amqp, countdown_keys, management_api
 from .objects import Fields, Identity, describe, identity
@@ -123,7 +122,7 @@ def _is_permitted(change: Callable[[Fields], None], entry: Fields) -> bool:
 def bindings(api: management_api.Management | None, vhost: str) -> set[Identity] | None:
     """The bindings of a virtual host; None when the management API does not tell them."""
     try:
-        listed = api.request("GET", f"/api/bindings/{quote(vhost, safe='')}") if api else None
+        listed = api.request("GET", management_api.api_path("bindings", vhost)) if api else None
     except management_api.ApiError:
         return None
     return None if listed is None else {identity("bindings", binding) for binding in listed}
@@ -137,7 +136,7 @@ def set_policies(
     """
     outcome.unseen = "" if api else "this needs the management API, but `stack_broker_api_url` is empty"
     for entry in wanted:
-        path = f"/api/policies/{quote(entry['vhost'], safe='')}/{quote(entry['name'], safe='')}"
+        path = management_api.api_path("policies", entry["vhost"], entry["name"])
         body = {key: value for key, value in entry.items() if key not in ("vhost", "name")}
         try:
             if api is None or _has(api, path, body):

@@ -18,6 +18,11 @@ from .exported import EXCHANGES, lacks_exchanges, whole
 PAUSE = 0.1
 
 
+def api_path(*parts: str) -> str:
+    """The API's path of these parts, in which a name may have any character: `/api/queues/%2F/mails`."""
+    return "/".join(["/api", *(quote(part, safe="") for part in parts)])
+
+
 class ApiError(Exception):
     """The management API gives no answer that can be used."""
 
@@ -115,7 +120,7 @@ class Management:
 
     def statistics(self, vhost: str, queue: str, columns: str) -> Any:
         """Those of a queue's `columns` that the broker has; it has none for some seconds after a start."""
-        path = f"/api/queues/{quote(vhost, safe='')}/{quote(queue, safe='')}?columns={columns}"
+        path = f"{api_path('queues', vhost, queue)}?columns={columns}"
         # RabbitMQ sends an empty object as `[]`.
         return self.request("GET", path) or {}
 

@@ -11,6 +11,7 @@ import hashlib
 import hmac
 import json
 import re
+from collections.abc import Container
 from typing import Any
 
 Fields = dict[str, Any]
@@ -97,6 +98,15 @@ def identity(kind: str, entry: Fields) -> Identity:
     """Return the fields that identify ``entry`` among objects of its kind."""
     parts = (entry.get(key, {} if key == "arguments" else "") for key in IDENTITY[kind])
     return tuple(part if isinstance(part, str) else json.dumps(part, sort_keys=True) for part in parts)
+
+
+def bindings_to(queues: Container[Identity], definitions: Fields) -> list[Fields]:
+    """Return the bindings in a definitions document that lead to these queues."""
+    return [
+        binding
+        for binding in definitions["bindings"]
+        if binding["destination_type"] == "queue" and (binding["vhost"], binding["destination"]) in queues
+    ]
 
 
 def describe(kind: str, one: Identity) -> str:

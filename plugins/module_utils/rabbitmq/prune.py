@@ -5,11 +5,11 @@ from __future__ import annotations
 import time
 from collections.abc import Iterable
 from typing import Any
-from urllib.parse import quote
 
 from ..records.ledger import Entry
 from .broker import Broker, binding_paths
 from .definitions import Change
+from .management_api import api_path
 from .objects import OPERATOR, Fields, Identity, identity
 from .queue_totals import COUNT_AGE, queues
 
@@ -136,13 +136,11 @@ class Pruning:
     def _paths(self, change: Change) -> list[str]:
         if change.kind == "bindings":
             return binding_paths(self._broker, change.identity)
-        parts = [quote(part, safe="") for part in change.identity]
         if change.kind == "parameters":
-            vhost, component, name = parts
-            is_operator = component == OPERATOR
-            place = f"operator-policies/{vhost}" if is_operator else f"parameters/{component}/{vhost}"
-            return [f"/api/{place}/{name}"]
-        path = "/".join(["/api", change.kind.replace("_", "-"), *parts[:2]])
+            vhost, component, name = change.identity
+            place = ("operator-policies",) if component == OPERATOR else ("parameters", component)
+            return [api_path(*place, vhost, name)]
+        path = api_path(change.kind.replace("_", "-"), *change.identity[:2])
         if change.kind == "exchanges":
             return [f"{path}?if-unused=true"]
         # Quorum queues and streams do not support these conditions.

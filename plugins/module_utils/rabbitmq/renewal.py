@@ -6,13 +6,13 @@ import re
 import shlex
 import time
 from collections.abc import Collection, Iterable
-from urllib.parse import quote
 
 from ..host.layout import SUDO
 from ..records.ledger import Entry
 from .broker import Broker, BrokerError, binding_paths
 from .definitions import Change, conflicts
-from .objects import TICK_QUEUE, Fields, Identity, document, identity
+from .management_api import api_path
+from .objects import TICK_QUEUE, Fields, Identity, bindings_to, document, identity
 from .prune import CONNECTIONS, CONSUMERS
 from .queue_totals import COUNT_AGE, lengths
 
@@ -80,11 +80,7 @@ class Renewal:
         everything is restored and BrokerError is raised.
         """
         names = {change.identity for change in self.changes}
-        bindings = [
-            binding
-            for binding in self._exported["bindings"]
-            if binding["destination_type"] == "queue" and (binding["vhost"], binding["destination"]) in names
-        ]
+        bindings = bindings_to(names, self._exported)
         self._aside |= {(binding["vhost"], binding["source"]) for binding in bindings}
         self._broker.load(document(_temporary_objects(self._aside)))
         for binding in bindings:
@@ -101,8 +97,7 @@ class Renewal:
             )
         # One at a time, since a worker that reconnects would declare a missing queue as it was.
         for queue in (one for one in declared["queues"] if identity("queues", one) in names):
-            vhost, name = queue["vhost"], queue["name"]
-            self._broker.delete(f"/api/queues/{quote(vhost, safe='')}/{quote(name, safe='')}")
+            self._broker.delete(api_path("queues", queue["vhost"], queue["name"]))
             self._broker.load({"queues": [queue]})
         # Restore the old bindings too, since countdown tasks may still arrive by them.
         self._broker.load({"bindings": bindings})
@@ -120,14 +115,14 @@ class Renewal:
     def end(self) -> None:
         """Send the messages in temporary queues to their exchanges, also those of an interrupted run."""
         for vhost, source in sorted(self._aside):
-            place, name = quote(vhost, safe=""), quote(ASIDE + source, safe="")
+            name = ASIDE + source
             # This policy replaces the one that sends messages here. With a length of 0, all messages are
             # dead-lettered to their exchange.
-            policy = {"pattern": f"^{re.escape(ASIDE + source)}$", "apply-to": "queues", "priority": PRIORITY}
-            self._broker.put(f"/api/policies/{place}/{name}", {**policy, "definition": {"max-length": 0}})
-            self._delete_when_empty(f"/api/queues/{place}/{name}?if-empty=true")
-            self._broker.delete(f"/api/exchanges/{place}/{name}")
-            self._broker.delete(f"/api/policies/{place}/{name}")
+            policy = {"pattern": f"^{re.escape(name)}$", "apply-to": "queues", "priority": PRIORITY}
+            self._broker.put(api_path("policies", vhost, name), {**policy, "definition": {"max-length": 0}})
+            self._delete_when_empty(f"{api_path('queues', vhost, name)}?if-empty=true")
+            self._broker.delete(api_path("exchanges", vhost, name))
+            self._broker.delete(api_path("policies", vhost, name))
         self._aside.clear()
 
     def _delete_when_empty(self, path: str) -> None:

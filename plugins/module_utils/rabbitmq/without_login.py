@@ -66,7 +66,7 @@ class BrokerWithoutLogin(Broker):
             exported: Fields = self._json("export_definitions", "-")
         except BrokerError:
             if seconds:
-                self._ctl("await_startup", "--timeout", str(int(seconds)))
+                self.ctl("await_startup", "--timeout", str(int(seconds)))
             exported = self._json("--formatter=json", "eval", EXPORT)["value"]
         return whole(exported, self._exchanges_beside(exported))
 
@@ -104,13 +104,13 @@ class BrokerWithoutLogin(Broker):
     def connections(self) -> list[Fields]:
         """Return the open connections of all nodes; the name of each is its Erlang process."""
         # As JSON, a process has a form that `close_connection` does not take.
-        listed = self.tool("rabbitmqctl", "--quiet", "list_connections", "pid", "user", "vhost")
+        listed = self.ctl("list_connections", "pid", "user", "vhost")
         rows = re.findall(r"(?m)^(<.*>)\t(.*)\t(.*)$", listed)
         return [{"name": name, "user": user, "vhost": vhost} for name, user, vhost in rows]
 
     def close_connection(self, connection: str) -> None:
         """Close the connection with this name. Raises BrokerError."""
-        self._ctl("close_connection", connection, "its user's rights have changed")
+        self.ctl("close_connection", connection, "its user's rights have changed")
 
     def _request(self, method: str, path: str, body: Any = None) -> Any:
         kind, *names = map(unquote, path.split("/")[2:])
@@ -124,7 +124,7 @@ class BrokerWithoutLogin(Broker):
         # One command clears all limits of a vhost, and fails when it has none.
         if words not in self._done:
             self._done.add(words)
-            self._ctl(*words)
+            self.ctl(*words)
 
     def tool(self, name: str, *words: str) -> str:
         """Run a tool and return its output. Raises BrokerError, also for a name that a shell would expand."""
@@ -133,7 +133,7 @@ class BrokerWithoutLogin(Broker):
         return super().tool(name, *words)
 
     def _json(self, *words: str) -> Any:
-        output = self.tool("rabbitmqctl", "--quiet", *words)
+        output = self.ctl(*words)
         # Erlang may print warnings first, as about the locale.
         start = re.search(r"^[{\[]", output, re.M)
         try:
