@@ -18,7 +18,6 @@ from ..module_utils.rabbitmq.argument_spec import with_definitions
 from ..module_utils.rabbitmq.broker import Broker, BrokerError, LoginRefused
 from ..module_utils.rabbitmq.conversion import Conversion
 from ..module_utils.rabbitmq.definitions import Change
-from ..module_utils.rabbitmq.management_api import ApiError
 from ..module_utils.rabbitmq.objects import Fields
 from ..module_utils.rabbitmq.prune import Pruning
 from ..module_utils.rabbitmq.renewal import Renewal
@@ -138,9 +137,7 @@ def sort_undeclared(
     """Return (all access that is no longer declared, the part of it to delete, other undeclared objects)."""
     names, spared = definitions.names(params["definitions"]), grants.logins(params["left_alone"])
     former = grants.former(names, exported, recorded, params["username"])
-    others = [
-        change for change in definitions.surplus(params["definitions"], exported) if change not in former
-    ]
+    others = [change for change in definitions.surplus(names, exported) if change not in former]
     return former, grants.due(former, names, spared), others
 
 
@@ -193,11 +190,7 @@ def enable_features(broker: Broker, params: Params, check: bool) -> Result:
         if check:
             return {"changed": False, "enabled": [], "notes": []}
         raise
-    try:
-        enabled = feature_flags.enable(broker, check)
-    except ApiError as error:
-        message = f"cannot enable the feature flags of RabbitMQ on {socket.gethostname()}: {error}"
-        raise HintedError(message, f"{SUDO}rabbitmqctl list_feature_flags") from error
+    enabled = feature_flags.enable(broker, check)
     after = "".join(f"feature flag {flag}: enabled\n" for flag in enabled)
     diff = {"before": after.replace(": enabled", ": disabled"), "after": after}
     return {"changed": bool(enabled), "enabled": enabled, "notes": [], "diff": diff}
@@ -209,7 +202,7 @@ def refuse_unsafe_stop(broker: Broker, params: Params, check: bool) -> Result:
     reasons = safe_to_stop.obstacles_after(broker, stops=params["quorum"], seconds=params["patience"])
     if not reasons and params["drain"] >= 0:
         messages = safe_to_stop.wait_until_empty(broker, 0 if check else params["drain"])
-        reasons = safe_to_stop.faults_for_messages(messages, "./inv rebuild --leave")
+        reasons = safe_to_stop.faults_for_messages(messages)
     if faults := [{**reason, **about_broker(reason["message"], reason["hint"])} for reason in reasons]:
         raise HintedError(faults[0]["message"], faults[0]["hint"], faults=faults)
     return {"changed": False}

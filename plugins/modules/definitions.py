@@ -194,7 +194,7 @@ def deletions(
     """
     params = module.params
     names, spared = definitions.names(params["definitions"]), grants.logins(params["left_alone"])
-    spare = grants.due(surplus(params["definitions"], exported), names, spared)
+    spare = grants.due(surplus(names, exported), names, spared)
     if params["prune"] and spare and not params["username"]:
         raise needs_administrator(f"`rabbitmq_prune` for the {spare[0]}")
     if params["prune"]:
@@ -294,9 +294,9 @@ def outcome(
     objects that RabbitMQ has (`exported`) although they are not declared.
     """
     params, changes = module.params, pruning.changes + changes
-    former = former_grants(module, ledger, exported)
-    ours, spare = [*pruning.changes, *former], surplus(params["definitions"], exported)
-    due = grants.due(former, definitions.names(params["definitions"]), grants.logins(params["left_alone"]))
+    names, former = definitions.names(params["definitions"]), former_grants(module, ledger, exported)
+    ours, spare = [*pruning.changes, *former], surplus(names, exported)
+    due = grants.due(former, names, grants.logins(params["left_alone"]))
     later = some(str(change) for change in due if change not in changes)
     return {
         "remarks": [f"the inventory no longer has the {later}, so this run deletes that"] if later else [],

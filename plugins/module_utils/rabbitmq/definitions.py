@@ -12,6 +12,7 @@ from urllib.parse import quote
 
 from ..host.layout import SUDO
 from ..messages import masking
+from ..stack.default_logins import GUEST
 from ..version import numbers
 from . import countdown_keys
 from .objects import (
@@ -58,8 +59,8 @@ class Change:
         return describe(self.kind, self.identity)
 
 
-def compare(declared: Fields, exported: Fields, removed_users: tuple[str, ...] = ("guest",)) -> list[Change]:
-    """Return the changes that make ``exported`` definitions as ``declared``, and delete ``removed_users``.
+def compare(declared: Fields, exported: Fields) -> list[Change]:
+    """Return the changes that make ``exported`` definitions as ``declared``, and delete the user guest.
 
     Undeclared objects are not changed, except for limits of declared users and virtual hosts, and for
     bindings that declared ones replace. Passwords are compared by hashing with the stored salt.
@@ -98,9 +99,8 @@ def compare(declared: Fields, exported: Fields, removed_users: tuple[str, ...] =
         Change("bindings", key, {}, None)
         for key in sorted(countdown_keys.obsolete_bindings(wanted["bindings"]) & actual["bindings"].keys())
     ]
-    for name in removed_users:
-        if (name,) in actual["users"] and (name,) not in wanted["users"]:
-            changes.append(Change("users", (name,), without_hashes("users", actual["users"][(name,)]), None))
+    if (guest := (GUEST,)) in actual["users"].keys() - wanted["users"].keys():
+        changes.append(Change("users", guest, without_hashes("users", actual["users"][guest]), None))
     return changes
 
 
@@ -162,7 +162,7 @@ def digest(exported: Fields, declared_names: Names) -> str:
         kind: [[key, actual[kind].get(tuple(key))] for key in sorted(declared_names.get(kind, []))]
         for kind in IDENTITY
     }
-    text = json.dumps([view, ("guest",) in actual["users"]], sort_keys=True, separators=(",", ":"))
+    text = json.dumps([view, (GUEST,) in actual["users"]], sort_keys=True, separators=(",", ":"))
     return hashlib.sha256(text.encode()).hexdigest()
 
 
@@ -294,11 +294,10 @@ def plan(
     url, user, version = login
     changes = list(changes)
     refused = [change for change in conflicts(changes, version) if change not in renewed]
-    reasons = stay or {}
-    entries = [
-        _refusal(change, *conflict(change, url, user, version, reasons.get(change.identity, "")))
-        for change in refused
-    ]
+    entries = []
+    for change in refused:
+        message, hint = conflict(change, url, user, version, (stay or {}).get(change.identity, ""))
+        entries.append({**_entry(change), "action": "refuse", "message": message, "hint": hint})
     entries += [{**_entry(change), "action": "renew"} for change in renewed]
     entries += [_entry(change) for change in changes if change not in refused and change not in renewed]
     entries += [_entry(change) for change in gone]
@@ -317,10 +316,6 @@ def _entry(change: Change) -> dict[str, Any]:
     return {"action": action, "what": str(change), "before": before, "after": after}
 
 
-def _refusal(change: Change, message: str, hint: str) -> dict[str, Any]:
-    return {**_entry(change), "action": "refuse", "message": message, "hint": hint}
-
-
 # Objects are deleted before those that they refer to; permissions late, since the administrator needs its
 # own.
 ORDER = (
@@ -336,25 +331,19 @@ ORDER = (
 )
 
 
-def surplus(declared: Fields, exported: Fields) -> list[Change]:
-    """Return a deletion (a Change) for each object in the broker's ``exported`` definitions that is not
-    ``declared``.
-    """
-    return _undeclared_objects(names(declared), exported)
-
-
 def undeclared(declared_names: Names, exported: Fields) -> list[str]:
     """Describe each object in the broker's ``exported`` definitions that is not declared; ``declared_names``
     are the identities of the declared objects, as ``names`` returns them.
     """
-    return [str(change) for change in _undeclared_objects(declared_names, exported)]
+    return [str(change) for change in surplus(declared_names, exported)]
 
 
-def _undeclared_objects(declared_names: Names, exported: Fields) -> list[Change]:
+def surplus(declared_names: Names, exported: Fields) -> list[Change]:
+    """Return a deletion for each object in the broker's ``exported`` definitions that is not declared."""
     wanted = {kind: {tuple(key) for key in declared_names.get(kind, ())} for kind in (*ORDER, OF_CLIENTS)}
     actual = objects(exported)
     undeclared_by_kind = {kind: {key for key in actual[kind] if key not in wanted[kind]} for kind in actual}
-    undeclared_by_kind["users"].discard(("guest",))
+    undeclared_by_kind["users"].discard((GUEST,))
     # `compare` deletes them, after those that replace them were declared.
     undeclared_by_kind["bindings"] -= countdown_keys.obsolete_bindings(wanted["bindings"])
     # A binding's arguments, the last part of its identity, are not compared.
@@ -367,18 +356,19 @@ def _undeclared_objects(declared_names: Names, exported: Fields) -> list[Change]
         Change(kind, key, without_hashes(kind, actual[kind][key]), None)
         for kind in ORDER
         for key in sorted(undeclared_by_kind[kind])
-        if not _is_temporary(kind, key, actual)
+        if not is_temporary(kind, key, actual)
         and not _is_deleted_with_others(kind, key, undeclared_by_kind)
         # Limits of declared virtual hosts are compared by `compare`.
         and not (kind == "parameters" and is_limits(key, wanted))
     ]
 
 
-def _is_temporary(kind: str, one: Identity, actual: dict[str, Objects]) -> bool:
+def is_temporary(kind: str, one: Identity, actual: dict[str, Objects]) -> bool:
+    """Whether an exchange or a queue among the ``actual`` objects ends by itself, or a binding with one."""
     if kind == "bindings":
         vhost, source, to, destination, *_ = one
         ends = (("exchanges", (vhost, source)), (f"{to}s", (vhost, destination)))
-        return any(_is_temporary(end, name, actual) for end, name in ends)
+        return any(is_temporary(end, name, actual) for end, name in ends)
     if kind not in ("exchanges", "queues"):
         return False
     # RabbitMQ's own exchanges (amq.*) and exclusive queues are not exported.

@@ -13,7 +13,6 @@ from ..host.layout import HERE
 NAME = ".erlang.cookie"
 # The name of a single broker, which no other node has to reach; it stays when the host is renamed.
 SINGLE_NODE = "rabbit@localhost"
-# The file with the options by which a node starts, and what is in it when nodes speak TLS with each other.
 
 
 def home(root: Path = Path("/")) -> Path:

@@ -10,12 +10,11 @@ from urllib.parse import unquote, urlsplit
 
 from ..host.layout import HERE
 from ..records.ledger import Entry
+from ..stack.default_logins import GUEST
 from .definitions import Change, Names, without_hashes
 from .objects import Fields, Identity, has_own_salt, objects
 
 ACCESS = ("permissions", "topic_permissions", "users")
-# `definitions.compare` deletes this user, whoever has made it.
-GUEST = "guest"
 # In an application's environment file; of a cluster's URLs the first.
 BROKER_URL = re.compile(r'^CELERY_BROKER_URL="(\w*amqps?://[^";]*)', re.M)
 
@@ -49,6 +48,7 @@ def former(names: Names, exported: Fields, known: Entry | None, administrator: s
     recorded = [known.get("names", {}), known.get("former", {})] if known else []
 
     def is_former(kind: str, key: Identity) -> bool:
+        # `definitions.compare` deletes the user guest, whoever has made it.
         if list(key) in names.get(kind, ()) or key[0 if kind == "users" else 1] == GUEST:
             return False
         if kind == "users" and has_own_salt(key[0], actual[kind][key]["password_hash"] or ""):

@@ -130,6 +130,7 @@ def describe(kind: str, one: Identity) -> str:
 
 
 def _facts(kind: str, entry: Fields) -> Fields:
+    entry = DEFAULTS.get(kind, {}) | entry
     match kind:
         case "vhosts":
             default = entry.get("default_queue_type") or (entry.get("metadata") or {}).get(
@@ -147,21 +148,16 @@ def _facts(kind: str, entry: Fields) -> Fields:
         case "parameters":
             return {"value": entry["value"]}
         case "exchanges":
-            shape = {"type": entry.get("type", "direct"), "internal": entry.get("internal", False)}
-            return shape | _durability(entry) | {"arguments": entry.get("arguments") or {}}
+            shape = {key: entry[key] for key in ("type", "internal", "durable", "auto_delete")}
+            return shape | {"arguments": entry["arguments"] or {}}
         case "queues":
             # A queue without a type is a classic one; only newer brokers export that.
-            arguments = {"x-queue-type": entry.get("type", "classic")} | (entry.get("arguments") or {})
-            return _durability(entry) | {"arguments": arguments}
+            arguments = {"x-queue-type": entry.get("type", "classic")} | (entry["arguments"] or {})
+            return {"durable": entry["durable"], "auto_delete": entry["auto_delete"], "arguments": arguments}
         case "policies":
-            reach = {"apply-to": entry.get("apply-to", "all"), "priority": entry.get("priority", 0)}
-            return {"pattern": entry["pattern"], "definition": entry["definition"]} | reach
+            return {key: entry[key] for key in ("pattern", "definition", "apply-to", "priority")}
         case _:
             return {}
-
-
-def _durability(entry: Fields) -> Fields:
-    return {"durable": entry.get("durable", True), "auto_delete": entry.get("auto_delete", False)}
 
 
 def tags(user: Fields) -> list[str]:

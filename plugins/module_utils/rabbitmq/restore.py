@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ..stack.default_logins import GUEST
 from .broker import BrokerError
+from .definitions import is_limits, is_temporary
 from .exported import whole
-from .objects import IDENTITY, LIMITS, Fields, describe, document, identity, objects
+from .objects import IDENTITY, Fields, describe, document, identity, objects
 
 # Objects come after those that they refer to. Limits, which are parameters, come last: they might prevent
 # others.
@@ -22,7 +24,6 @@ ORDER = (
     "parameters",
     "global_parameters",
 )
-GUEST = "guest"
 
 Parts = dict[str, list[Fields]]
 
@@ -31,11 +32,11 @@ def objects_to_restore(export: Fields, declared: Fields, actual: Fields) -> Part
     """Return the objects of an earlier broker's ``export`` that must be restored: those that are neither
     declared nor in ``actual``, the new broker's export.
 
-    The user guest is left out, and so are temporary exchanges and queues, and the limits of declared virtual
-    hosts. Password hashes stay as they were exported.
+    The user guest is left out, and so are temporary exchanges and queues with their bindings, and the limits
+    of declared virtual hosts. Password hashes stay as they were exported.
     """
     export = whole(export)
-    declared_objects, actual_objects = objects(document(declared)), objects(actual)
+    declared_objects, actual_objects, earlier = objects(document(declared)), objects(actual), objects(export)
     parts: Parts = {}
     for kind in ORDER[:-1]:
         parts[kind] = [
@@ -43,7 +44,9 @@ def objects_to_restore(export: Fields, declared: Fields, actual: Fields) -> Part
             for entry in export.get(kind) or []
             if (one := identity(kind, entry)) not in declared_objects[kind]
             and one not in actual_objects[kind]
-            and not _is_left_out(kind, entry, declared_objects["vhosts"])
+            and not is_temporary(kind, one, earlier)
+            and not (kind == "parameters" and is_limits(one, declared_objects))
+            and entry.get("name" if kind == "users" else "user") != GUEST
         ]
     present_parameters = {parameter["name"] for parameter in actual.get("global_parameters") or []}
     parts["global_parameters"] = [
@@ -51,38 +54,7 @@ def objects_to_restore(export: Fields, declared: Fields, actual: Fields) -> Part
         for parameter in export.get("global_parameters") or []
         if parameter["name"] not in present_parameters
     ]
-    missing = {kind: entries for kind, entries in parts.items() if entries}
-    return _without_their_bindings(missing, export)
-
-
-def _is_left_out(kind: str, entry: Fields, declared_vhosts: object) -> bool:
-    if kind in ("exchanges", "queues"):
-        return bool(entry.get("auto_delete")) or not entry.get("durable", True)
-    if kind == "users":
-        return bool(entry["name"] == GUEST)
-    if kind in ("permissions", "topic_permissions"):
-        return bool(entry["user"] == GUEST)
-    if kind == "parameters" and entry["component"] == LIMITS:
-        return (entry["vhost"],) in declared_vhosts  # type: ignore[operator]
-    return False
-
-
-def _without_their_bindings(parts: Parts, export: Fields) -> Parts:
-    """Leave out the bindings of temporary exchanges and queues."""
-    left_out = {
-        (kind, entry["vhost"], entry["name"])
-        for kind in ("exchanges", "queues")
-        for entry in export.get(kind) or []
-        if _is_left_out(kind, entry, ())
-    }
-    bindings = [
-        binding
-        for binding in parts.get("bindings", [])
-        if ("exchanges", binding["vhost"], binding["source"]) not in left_out
-        and (f"{binding['destination_type']}s", binding["vhost"], binding["destination"]) not in left_out
-    ]
-    rest = {kind: entries for kind, entries in parts.items() if kind != "bindings"}
-    return {**rest, **({"bindings": bindings} if bindings else {})}
+    return {kind: entries for kind, entries in parts.items() if entries}
 
 
 def names(parts: Parts) -> list[str]:

@@ -102,17 +102,14 @@ def wait_until_empty(broker: Broker, seconds: float) -> dict[str, int | None]:
         time.sleep(PAUSE)
 
 
-def faults_for_messages(left: dict[str, int | None], leave: str) -> list[dict[str, str]]:
-    """Return {message, hint} for each queue in ``left`` that still has messages; ``leave`` is the command
-    that continues in spite of them.
-    """
-    return [
-        {"message": _remaining(queue, count), "hint": leave if count is not None else STATUS}
-        for queue, count in left.items()
-    ]
-
-
-def _remaining(queue: str, count: int | None) -> str:
-    if count is None:
-        return f"the {queue} is down, so that its messages cannot be counted"
-    return f"{count} {'message' if count == 1 else 'messages'} in {queue} remain"
+def faults_for_messages(left: dict[str, int | None]) -> list[dict[str, str]]:
+    """Return {message, hint} for each queue in ``left`` that still has messages."""
+    faults = []
+    for queue, count in left.items():
+        if count is None:
+            message, hint = f"the {queue} is down, so that its messages cannot be counted", STATUS
+        else:
+            noun = "message" if count == 1 else "messages"
+            message, hint = f"{count} {noun} in {queue} remain", "./inv rebuild --leave"
+        faults.append({"message": message, "hint": hint})
+    return faults

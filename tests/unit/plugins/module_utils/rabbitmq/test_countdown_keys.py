@@ -55,7 +55,7 @@ def test_the_old_binding_goes_after_the_new_ones_came_and_is_not_pruned_before()
     )
     removed = [str(one) for one in definitions.compare(after, document(before)) if one.after is None]
     assert removed == [LOOSE]
-    assert definitions.surplus(after, document(before)) == []
+    assert definitions.surplus(definitions.names(after), document(before)) == []
     assert definitions.has_replaced_bindings(definitions.names(after), document(before))
     assert not definitions.has_replaced_bindings(definitions.names(after), document(after))
     back = [one.identity[4] for one in definitions.compare(before, document(after)) if one.after is None]

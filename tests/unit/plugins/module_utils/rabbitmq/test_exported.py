@@ -6,7 +6,11 @@ from typing import Any
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq import exported, restore
-from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import compare, surplus
+from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.definitions import (
+    compare,
+    names,
+    surplus,
+)
 
 from tests.unit.shared.servers.management_api import Api, api, broker
 
@@ -47,7 +51,7 @@ def test_the_broker_is_read_as_it_is(api: Api) -> None:
     found = broker(api.url).read(0)
     assert [path for _, path, _ in api.requests] == ["/api/definitions", exported.EXCHANGES]
     assert compare(DECLARED, found) == []
-    assert surplus(DECLARED, found) == []
+    assert surplus(names(DECLARED), found) == []
 
 
 @pytest.mark.parametrize(("version", "asks"), [("3.10.8", 1), ("4.2.8", 1), ("4.3.3", 2), ("4.4.1", 2)])

@@ -123,7 +123,7 @@ class Api:
 
 
 def pruning(api: Api, exported: dict[str, Any]) -> Pruning:
-    return Pruning(api, surplus(DECLARED, exported), exported)  # type: ignore[arg-type]
+    return Pruning(api, surplus(definitions.names(DECLARED), exported), exported)  # type: ignore[arg-type]
 
 
 def test_what_refers_to_others_goes_first_and_what_goes_along_is_not_named(exported: dict[str, Any]) -> None:
@@ -217,7 +217,7 @@ def test_the_plan_has_everything_once_and_no_secret(exported: dict[str, Any]) ->
     exported["queues"][0]["durable"] = False
     exported["users"][1] |= {"tags": ["monitoring"], "password_hash": ""}
     exported["permissions"] = []
-    changes, spare = definitions.compare(DECLARED, exported), surplus(DECLARED, exported)
+    changes, spare = definitions.compare(DECLARED, exported), surplus(definitions.names(DECLARED), exported)
     found = plan(
         changes, spare[:2], ["queue `z`, which has 1 message"], ["user `eve`"], ("http://h", "admin", "4.0.5")
     )
@@ -255,7 +255,7 @@ def test_a_message_that_a_quorum_queue_has_not_counted_yet_is_kept(
             api.answers[TOTALS] = [{**queue, "messages": 1}]
 
     monkeypatch.setattr(prune.time, "sleep", count_again)
-    (said,) = Pruning(api, surplus(DECLARED, exported), exported).kept
+    (said,) = Pruning(api, surplus(definitions.names(DECLARED), exported), exported).kept
     assert said.startswith(kept) and said.endswith("has 1 message")
 
 
@@ -266,7 +266,7 @@ def test_nothing_waits_for_a_declared_or_a_classic_queue(
     api = Api(totals=[{"vhost": "app", "name": name, "type": types[name], "messages": 0} for name in types])
     waits: list[float] = []
     monkeypatch.setattr(prune.time, "sleep", waits.append)
-    Pruning(api, surplus(DECLARED, exported), exported)
+    Pruning(api, surplus(definitions.names(DECLARED), exported), exported)
     assert waits == []
 
 

@@ -95,7 +95,7 @@ def test_queues_are_empty_when_they_stay_so(api: Api, clock: Clock) -> None:
 def test_what_is_left_at_the_deadline_is_told(api: Api, clock: Clock) -> None:
     left, waited = drained(api, clock, [2], 5)
     assert (left, waited) == ({"queue `mails` on vhost `app`": 2}, 5.0)
-    (fault,) = safe_to_stop.faults_for_messages(left, "./inv rebuild --leave")
+    (fault,) = safe_to_stop.faults_for_messages(left)
     assert fault["message"] == "2 messages in queue `mails` on vhost `app` remain"
 
 
@@ -103,7 +103,7 @@ def test_a_queue_that_is_down_is_not_empty() -> None:
     left = safe_to_stop.durable_messages(
         [{"vhost": "app", "name": "mails", "durable": True, "state": "down"}]
     )
-    (fault,) = safe_to_stop.faults_for_messages(left, "./inv rebuild --leave")
+    (fault,) = safe_to_stop.faults_for_messages(left)
     assert fault["message"] == (
         "the queue `mails` on vhost `app` is down, so that its messages cannot be counted"
     )

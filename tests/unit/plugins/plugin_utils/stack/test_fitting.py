@@ -128,7 +128,7 @@ app.conf.event_exchange = "shop.events"
         )
     ]
     by_hand = ["binding `tasks` -> `feeds` by `by.hand` on vhost `app`", "exchange `by_hand` on vhost `app`"]
-    assert [str(one) for one in definitions.surplus(declared, exported)] == by_hand
+    assert [str(one) for one in definitions.surplus(definitions.names(declared), exported)] == by_hand
     assert definitions.undeclared(json.loads(json.dumps(definitions.names(declared))), exported) == by_hand
 
 
