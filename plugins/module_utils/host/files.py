@@ -109,29 +109,34 @@ def json_or_empty(path: Path) -> dict[str, Any]:
     return {}
 
 
+@contextmanager
+def opened(path: Path | str, flags: int = os.O_RDONLY, dir_fd: int | None = None) -> Iterator[int]:
+    """Yield a descriptor from `os.open`, and close it afterwards. A file that it creates is private."""
+    descriptor = os.open(path, flags, 0o600, dir_fd=dir_fd)
+    try:
+        yield descriptor
+    finally:
+        os.close(descriptor)
+
+
 def statuses(folder: Path) -> dict[str, os.stat_result]:
     """{name: status} of what is in a folder, where no link is followed. Raises OSError."""
     # By a descriptor, the system need not look up the folder again for each file.
-    descriptor, found = os.open(folder, os.O_RDONLY | os.O_DIRECTORY | os.O_CLOEXEC), {}
-    try:
+    found = {}
+    with opened(folder, os.O_DIRECTORY) as descriptor:
         for name in sorted(os.listdir(descriptor)):  # noqa: PTH208
             try:
                 found[name] = os.lstat(name, dir_fd=descriptor)
             except FileNotFoundError:
                 continue
-    finally:
-        os.close(descriptor)
     return found
 
 
 def flush(*paths: Path) -> None:
     """Wait until these files, or the names in these directories, are on the disk. Raises OSError."""
     for path in paths:
-        descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
-        try:
+        with opened(path) as descriptor:
             flush_descriptor(descriptor)
-        finally:
-            os.close(descriptor)
 
 
 def flush_descriptor(descriptor: int) -> None:
@@ -165,16 +170,13 @@ def flush_filesystems(*paths: Path) -> None:
         return os.sync()
     library = ctypes.CDLL(None, use_errno=True)
     for path in {path.stat().st_dev: path for path in paths if path.exists()}.values():
-        descriptor = os.open(path, os.O_RDONLY | os.O_CLOEXEC)
-        try:
+        with opened(path) as descriptor:
             if hasattr(library, "syncfs"):
                 number = ctypes.get_errno() if library.syncfs(descriptor) else 0
             else:  # Apple's function returns the error's number, and leaves errno alone
                 number = library.fsync_volume_np(descriptor, FULL_AND_WAIT)
             if number:
                 raise OSError(number, os.strerror(number), str(path))
-        finally:
-            os.close(descriptor)
 
 
 def write(
@@ -276,14 +278,12 @@ def make_directories(path: Path) -> list[Path]:
 
 def own_directory(path: Path, mode: int, uid: int, gid: int) -> None:
     """Give an existing directory its mode and owner."""
-    descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC)
     try:
-        os.fchown(descriptor, uid, gid)
-        os.fchmod(descriptor, mode)
+        with opened(path, os.O_DIRECTORY | os.O_NOFOLLOW) as descriptor:
+            os.fchown(descriptor, uid, gid)
+            os.fchmod(descriptor, mode)
     except OSError as error:
         raise OSError(error.errno, error.strerror, str(path)) from error
-    finally:
-        os.close(descriptor)
 
 
 def is_shared(status: os.stat_result) -> bool:
@@ -321,9 +321,6 @@ def locked(path: Path, flags: int = os.O_DIRECTORY, *, waits: bool = True) -> It
 
     Unless it `waits`, raises BlockingIOError while another process has the lock.
     """
-    descriptor = os.open(path, flags, 0o600)
-    try:
+    with opened(path, flags) as descriptor:
         fcntl.flock(descriptor, fcntl.LOCK_EX | (0 if waits else fcntl.LOCK_NB))
         yield
-    finally:
-        os.close(descriptor)

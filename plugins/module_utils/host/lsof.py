@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
 from . import programs
@@ -45,20 +44,3 @@ def parse(text: str) -> list[Socket]:
                 owner = (int(pid), known.get("c", ""), known.get("L", ""))
                 sockets.append(Socket(*owner, address, int(name[2]), state[1] if state else "LISTEN"))
     return list(dict.fromkeys(sockets))
-
-
-def ports_of(
-    families: Mapping[str, Iterable[int]], sockets: Iterable[Socket]
-) -> dict[str, dict[str, list[int]]]:
-    """Find each service's ports among `sockets`: `listens` has its listening ports, and `from` the local
-    ports of its open connections. `families` has each service's process ids.
-    """
-    ports = {}
-    sockets = list(sockets)
-    for service, pids in families.items():
-        own_ports = {(socket.state, socket.port) for socket in sockets if socket.pid in set(pids)}
-        ports[service] = {
-            key: sorted(port for state, port in own_ports if state == wanted)
-            for key, wanted in (("listens", "LISTEN"), ("from", "ESTABLISHED"))
-        }
-    return ports

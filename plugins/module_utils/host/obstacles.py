@@ -161,11 +161,8 @@ def _attribute(path: str) -> Obstacle | None:
         return _found(f"it has the flag `{flag}`", f"sudo chflags no{flag} {quoted}") if flag else None
     if not (stat.S_ISREG(status.st_mode) or stat.S_ISDIR(status.st_mode)):
         return None
-    descriptor = os.open(path, os.O_RDONLY | os.O_NONBLOCK | os.O_CLOEXEC)
-    try:
+    with files.opened(path, os.O_NONBLOCK) as descriptor:
         flags = files.attributes(descriptor)
-    finally:
-        os.close(descriptor)
     for bit, (name, letter) in ATTRIBUTES.items():
         if flags & bit:
             return _found(f"it has the attribute `{name}`", f"sudo chattr -{letter} {quoted}")

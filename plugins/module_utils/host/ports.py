@@ -196,13 +196,17 @@ def ports_of(pids: Mapping[str, int], root: Path = Path("/")) -> dict[str, dict[
     known = processes.table(root / "proc")
     families = {service: processes.family(pid, known) for service, pid in pids.items()}
     if is_darwin():
-        return lsof.ports_of(families, lsof.list_sockets())
-    sockets = {
-        inode: (state, int(local.rpartition(":")[2], 16)) for local, _, state, _, inode in _sockets(root)
-    }
+        states = {"LISTEN": LISTENING, "ESTABLISHED": CONNECTED}
+        held = [(one.pid, states.get(one.state, ""), one.port) for one in lsof.list_sockets()]
+    else:
+        sockets = {
+            inode: (state, int(local.rpartition(":")[2], 16)) for local, _, state, _, inode in _sockets(root)
+        }
+        every = set().union(*families.values())
+        held = [(pid, *sockets[inode]) for pid in every for inode in _inodes(root, pid) & sockets.keys()]
     ports = {}
     for service, members in families.items():
-        own = {sockets[inode] for pid in members for inode in _inodes(root, pid) & sockets.keys()}
+        own = {(state, port) for pid, state, port in held if pid in members}
         ports[service] = {
             key: sorted(port for state, port in own if state == wanted)
             for key, wanted in (("listens", LISTENING), ("from", CONNECTED))

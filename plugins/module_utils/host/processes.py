@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path, PurePath
 
 from ..waiting import wait_while
-from . import programs
+from . import files, programs
 from .layout import is_darwin
 from .machine import environment_of
 
@@ -219,10 +219,7 @@ def _namespace_depth(pid: int, proc: Path) -> int:
 
     The links in /proc/<pid>/ns would show the same, but root in a container may not read all of them.
     """
-    try:
-        status = (proc / str(pid) / "status").read_text(encoding="utf-8", errors="replace")
-    except OSError:  # it ended meanwhile, or this is a Mac
-        return 0
+    status = files.text_or_empty(proc / str(pid) / "status")  # it may have ended, or this is a Mac
     return next((len(line.split()) for line in status.splitlines() if line.startswith("NSpid:")), 0)
 
 

@@ -9,18 +9,19 @@ from __future__ import annotations
 import fcntl
 import os
 import struct
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 
 from . import mounts
-from .files import attributes
+from .files import attributes, opened
 from .layout import is_darwin
 
 # Linux's request to set a file's attributes.
 SET_FLAGS = 0x40006602 | struct.calcsize("l") << 16
 # XFS has only the first. It flushes a new file's name together with its data.
 WRITES, FOLDERS = 0x8, 0x10000
+READING = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
 # On btrfs new files do not inherit the attributes, and ZFS and NFS have none.
 FILESYSTEMS = ("ext2", "ext3", "ext4", "xfs", "overlay")
 
@@ -37,7 +38,7 @@ def lacking(top: Path) -> list[str]:
     """Those of `top` and its folders of messages that lack the attribute, as far as this account may look."""
     found = []
     for folder in _folders(top):
-        with suppress(OSError), _opened(folder) as descriptor:
+        with suppress(OSError), opened(folder, READING) as descriptor:
             found += [] if attributes(descriptor) & WRITES else [str(folder)]
     return found
 
@@ -47,7 +48,7 @@ def turn_on(top: Path) -> bool:
     now, which on an overlay depends on the file system below. Raises OSError.
     """
     for folder in _folders(top):
-        with _opened(folder) as descriptor:
+        with opened(folder, READING) as descriptor:
             _set_in_tree(descriptor)
     return not lacking(top)
 
@@ -74,14 +75,5 @@ def _set_in_tree(descriptor: int) -> None:
     with suppress(NotADirectoryError), os.scandir(descriptor) as entries:
         for entry in entries:
             if entry.is_dir(follow_symlinks=False) or entry.is_file(follow_symlinks=False):
-                with suppress(FileNotFoundError), _opened(entry.name, descriptor) as inner:
+                with suppress(FileNotFoundError), opened(entry.name, READING, descriptor) as inner:
                     _set_in_tree(inner)
-
-
-@contextmanager
-def _opened(path: Path | str, folder: int | None = None) -> Iterator[int]:
-    descriptor = os.open(path, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=folder)
-    try:
-        yield descriptor
-    finally:
-        os.close(descriptor)

@@ -7,7 +7,7 @@ import socket
 import time
 
 import pytest
-from ansible_collections.rabbitry.stack.plugins.module_utils.host import lsof, processes
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import lsof, ports, processes
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.ports import of_sockets
 
 # macOS 15: right-aligned columns, whole paths.
@@ -105,8 +105,11 @@ def test_listeners_are_the_listening_ones() -> None:
     ]
 
 
-def test_a_service_has_the_ports_of_its_whole_family() -> None:
-    found = lsof.ports_of({"rabbitmq-server": [934, 937], "worker": [1065], "none": []}, lsof.parse(LSOF))
+def test_a_service_has_the_ports_of_its_whole_family(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(ports, "is_darwin", lambda: True)
+    monkeypatch.setattr(lsof, "list_sockets", lambda: lsof.parse(LSOF))
+    monkeypatch.setattr(processes, "family", lambda pid, _: {934: [934, 937], 1065: [1065], 0: []}[pid])
+    found = ports.ports_of({"rabbitmq-server": 934, "worker": 1065, "none": 0})
     assert found["rabbitmq-server"]["listens"] == [5672]
     assert found["worker"] == {"listens": [], "from": [44618]}
     assert found["none"] == {"listens": [], "from": []}

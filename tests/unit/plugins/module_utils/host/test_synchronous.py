@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.host import files, 
 
 
 def has_attribute(path):
-    with synchronous._opened(path) as descriptor:
+    with synchronous.opened(path, synchronous.READING) as descriptor:
         return bool(files.attributes(descriptor) & synchronous.WRITES)
 
 
