@@ -87,10 +87,6 @@ paths:
   type: list
   elements: str
   returned: success, without O(fetch)
-running:
-  description: Whether a transaction is still running.
-  type: bool
-  returned: success
 hint:
   description: A command that helps to find the cause.
   type: str

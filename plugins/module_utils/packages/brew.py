@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import json
 import subprocess
 from collections.abc import Mapping
 from pathlib import Path
 from typing import IO, Any
 
-from ..host import downloads, programs
+from ..host import downloads, files, programs
 from ..host.layout import HERE, Layout
 
 ENVIRONMENT = {
@@ -76,12 +75,8 @@ class Cellar:
         return self.prefix / "Cellar" / name / self.versions()[name]
 
     def receipt(self, name: str) -> Mapping[str, Any]:
-        """The formula's receipt, which brew writes at the installation; {} when it is missing."""
-        try:
-            content = json.loads((self.keg(name) / "INSTALL_RECEIPT.json").read_text(encoding="utf-8"))
-        except (OSError, ValueError, KeyError):
-            return {}
-        return content if isinstance(content, dict) else {}
+        """An installed formula's receipt, which brew writes at the installation; {} when it is missing."""
+        return files.json_or_empty(self.keg(name) / "INSTALL_RECEIPT.json")
 
     def needs(self, name: str) -> set[str]:
         """The names of all formulae that the installed formula `name` needs at run time, directly or not."""

@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import Any
 
 from ..host.layout import Owner
-from ..placement.arguments import File
 from ..placement.place import Placement
 from ..records.ledger import Ledger, load_all
 from . import managers, pins
@@ -57,22 +56,17 @@ class Request:
         upgraded = [pin for pin in missing if pins.split(pin)[0] in before]
         if self.fetch:
             changed = self._fetch(upgraded) if upgraded and not check else False
-            return {"changed": changed, "missing": missing, "moving": upgraded, "running": False}
+            return {"changed": changed, "missing": missing, "moving": upgraded}
         placement = self._place_sources(check)
-        running = False if check else self._install(missing)
+        if not check:
+            self._install(missing)
         diff = list(placement.changes.diff)
         if missing:
             old_pins = [f"{name}={before[name]}" for name, _ in map(pins.split, upgraded)]
             diff.append({"before": _lines(old_pins), "after": _lines(missing)})
         paths = placement.changes.names
-        return {
-            "changed": bool(missing or paths),
-            "missing": missing,
-            "moving": upgraded,
-            "running": running,
-            "paths": paths,
-            "diff": diff,
-        }
+        changed = bool(missing or paths)
+        return {"changed": changed, "missing": missing, "moving": upgraded, "paths": paths, "diff": diff}
 
     def _missing(self, installed: Mapping[str, str]) -> list[str]:
         """The requested packages that are neither installed nor provided by a package of another name."""
@@ -105,15 +99,7 @@ class Request:
         placement = Placement(Ledger(LEDGER), check)
         try:
             for file in self.sources:
-                placement.file(
-                    File(
-                        path=file["path"],
-                        content=file["content"],
-                        mode="0644",
-                        user=OWNER["user"],
-                        group=OWNER["group"],
-                    )
-                )
+                placement.file({"path": file["path"], "content": file["content"], "mode": "0644", **OWNER})
         finally:
             if not check and self.sources:
                 placement.ledger.save()
@@ -131,12 +117,11 @@ class Request:
             self.manager.fetch(moving, paths)
         return bool(placement.changes.names)
 
-    def _install(self, missing: Sequence[str]) -> bool:
+    def _install(self, missing: Sequence[str]) -> None:
         """Install the requested packages, of which the host lacks those in `missing`; without the option
-        `wait`, only start that in the background. Returns whether an installation still runs.
+        `wait`, only start that in the background.
         """
         transactions = Transactions()
-        running = False
         if self.wait:
             transactions.join(self.timeout)
             if self.again or self._missing(self.manager.installed()):
@@ -145,17 +130,14 @@ class Request:
             transactions.settle()
         else:
             transactions.failures(self.names)  # drop old failures: the packages are tried again
-            in_progress = transactions.running()
-            if not set(missing) <= in_progress:
+            if not set(missing) <= transactions.running():
                 self._start(transactions)
-            running = bool(missing or in_progress)
         present = self.manager.installed()
         ledger = Ledger(self.owner)
         for name in {pins.split(pin)[0] for pin in self.names} & set(present):
             ledger.record("package", name, version=present[name])
         ledger.save()
         self._update_other_ledgers(present)
-        return running
 
     def _update_other_ledgers(self, present: Mapping[str, str]) -> None:
         """Update the package versions in all ledgers to the installed ones in `present`, {name: version},

@@ -23,10 +23,6 @@ class Host:
     root: Path = Path("/")
     manager: Manager = field(default_factory=for_host)
 
-    def installed(self) -> Mapping[str, str]:
-        """{name: version} of the installed packages."""
-        return self.manager.installed()
-
     def accounts(self, kind: str) -> set[str]:
         """The names of the host's users if `kind` is `users`, or of its groups if it is `groups`."""
         path = self.root / ("etc/passwd" if kind == "users" else "etc/group")
@@ -83,7 +79,7 @@ def record(transaction: Mapping[str, Any], said: str, host: Host, root: Path = R
     """
     before = transaction["before"]
     ledger = Ledger(transaction["owner"], root)
-    installed = host.installed()
+    installed = host.manager.installed()
     present_before = {name for name, state in before["packages"].items() if state not in dpkg.ABSENT}
     new = sorted((host.manager.present() & host.manager.newly_installed(said)) - present_before)
     requested = {pins.split(pin)[0] for pin in transaction["names"]}

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from ..host import files, layout
+from ..host import files, layout, programs
 from ..messages.errors import Unexpected
 from ..records.ledger import ROOT, Ledger
 from . import hold_units, pins, side_effects
@@ -117,10 +117,10 @@ class Transactions:
 
     def _install(self, names: Sequence[str], again: Sequence[str], sources: Sequence[Path]) -> None:
         """Install what is missing, then the damaged packages `again` that have got no new version by that."""
-        before = {**self.host.installed()}
+        before = {**self.host.manager.installed()}
         if missing := pins.missing(names, before):
             self.host.manager.install(missing, sources)
-        if damaged := [name for name in again if self.host.installed().get(name) == before.get(name)]:
+        if damaged := [name for name in again if self.host.manager.installed().get(name) == before.get(name)]:
             self.host.manager.reinstall(damaged)
 
     def _wait_for_older(self, path: Path) -> None:
@@ -172,12 +172,10 @@ class Transactions:
                 _remove(path)
         return errors
 
-    def join(self, timeout: float) -> bool:
-        """Wait for all running transactions; returns whether there was one. Raises PackageError."""
+    def join(self, timeout: float) -> None:
+        """Wait for all running transactions. Raises PackageError."""
         deadline = time.monotonic() + timeout
-        waited = False
         while names := self.running():
-            waited = True
             if time.monotonic() > deadline:
                 hint = "ps -A -o pid,etime,args | grep -E '[a]pt-get|[d]pkg|[d]nf|[b]rew'"
                 log = tail("".join(_log(path).decode(errors="replace") for path, _, _ in self._all()))
@@ -185,7 +183,6 @@ class Transactions:
             time.sleep(POLL)
         for failed in self.failures():
             raise failed
-        return waited
 
 
 def _write(path: Path, document: Document) -> None:
@@ -206,13 +203,9 @@ def _detach(act: Callable[[], None]) -> None:
     """Run `act` in a process that is independent of the caller's terminal and pipes; never returns."""
     status = 1
     try:
-        os.setsid()
+        programs.detach()  # otherwise the caller's ssh connection would stay open until the end
         if os.fork() != 0:
             os._exit(0)
-        nothing = os.open(os.devnull, os.O_RDWR)
-        for stream in (0, 1, 2):
-            os.dup2(nothing, stream)  # otherwise the caller's ssh connection would stay open until the end
-        os.chdir("/")
         act()
         status = 0
     finally:

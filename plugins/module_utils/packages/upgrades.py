@@ -37,11 +37,8 @@ def upgrades(check: bool) -> dict[str, dict[str, str]]:
         directory.chmod(0o755)  # apt-get downloads as the user `_apt`
         manager.log = directory / "log"
         available = manager.newest(list(installed), directory / "lists" if check else None)
-    newer = {
-        name: candidate
-        for name, candidate in available.items()
-        if name in installed and version_sort_key(candidate) > version_sort_key(installed[name])
-    }
-    return {
-        name: {"installed": current, "candidate": newer.get(name, "")} for name, current in installed.items()
-    }
+    found = {}
+    for name, current in installed.items():
+        is_newer = name in available and version_sort_key(available[name]) > version_sort_key(current)
+        found[name] = {"installed": current, "candidate": available[name] if is_newer else ""}
+    return found

@@ -30,7 +30,7 @@ def apt(fake: FakeApt) -> Apt:
 def test_lists_that_are_there_are_not_fetched(fake: FakeApt, apt: Apt) -> None:
     apt.install(["redis"])
     assert fake.calls == [INSTALL]
-    assert fake.host.installed()["redis"] == "1.0"
+    assert fake.host.manager.installed()["redis"] == "1.0"
 
 
 def test_missing_lists_are_fetched_first(fake: FakeApt, apt: Apt) -> None:

@@ -54,7 +54,7 @@ def told(fake, monkeypatch):
 def test_a_held_lock_is_waited_for_and_named(fake, told, said):
     fake.answer(said, said)
     fake.apt.install(["redis"])
-    assert "redis" in fake.host.installed()
+    assert "redis" in fake.host.manager.installed()
     assert told == [f"waiting up to 5 minutes for {HELD[said]}"] * 2
     assert not fake.apt.lock_note.exists()
 

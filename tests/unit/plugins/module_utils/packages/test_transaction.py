@@ -38,11 +38,12 @@ def test_a_transaction_runs_by_itself_until_it_is_joined(fake: FakeApt, transact
     fake.close()
     transactions.start("rabbitmq", ["rabbit"], [])
     assert transactions.running() == {"rabbit"}
-    assert "rabbit" not in fake.host.installed()
+    assert "rabbit" not in fake.host.manager.installed()
     fake.open()
-    assert transactions.join(SECONDS)
-    assert "rabbit" in fake.host.installed()
-    assert not transactions.join(SECONDS)
+    transactions.join(SECONDS)
+    assert "rabbit" in fake.host.manager.installed()
+    transactions.join(SECONDS)
+    assert not transactions.running()
     # Its process removes them one by one after it stopped counting as running.
     wait_until(lambda: not list(transactions.state.glob("[0-9]*")), SECONDS, "its files are gone")
 
@@ -104,7 +105,8 @@ def test_a_failure_surfaces_once_also_for_another_owner(fake: FakeApt, transacti
     with pytest.raises(PackageError, match="`rabbit` cannot be installed: Broken") as failed:
         transactions.join(SECONDS)
     assert failed.value.log == ["E: Broken"]
-    assert not transactions.join(SECONDS)
+    transactions.join(SECONDS)
+    assert not transactions.running()
 
 
 def test_a_failure_is_dropped_by_who_tries_again(fake: FakeApt, transactions: Transactions) -> None:
@@ -193,7 +195,7 @@ def test_a_unit_that_keeps_restarting_is_stopped(fake: FakeApt, transactions: Tr
 def test_packages_that_lack_files_are_installed_again_in_their_version(fake, transactions) -> None:
     transactions.start("rabbitmq", ["rabbit"], [])
     transactions.join(SECONDS)
-    version = fake.host.installed()["rabbit"]
+    version = fake.host.manager.installed()["rabbit"]
     fake.apt.versions = lambda name: ["99", version]
     transactions.start("rabbitmq", ["rabbit"], [], again=["rabbit"])
     transactions.join(SECONDS)
@@ -219,5 +221,5 @@ def test_an_upgrade_replaces_a_damaged_version_that_the_mirror_has_dropped(fake,
     fake.madison("rabbit | 1.0 | http://x a/b\n")
     transactions.start("rabbitmq", ["rabbit=1.0"], [], again=["rabbit"])
     transactions.join(SECONDS)
-    assert fake.host.installed()["rabbit"] == "1.0"
+    assert fake.host.manager.installed()["rabbit"] == "1.0"
     assert not any("--reinstall" in call for call in fake.calls)
