@@ -146,19 +146,8 @@ class Owners:
     def missing(self, tree: Tree) -> list[str]:
         """The users and groups that must own files of the tree, but do not exist on this host."""
         standards = (tree.standard, *(standard for _, standard in tree.rules))
-        users = {
-            f"user `{standard.user}`"
-            for standard in standards
-            if standard.user and self.uid(standard.user) is None
-        }
-        return sorted(
-            users
-            | {
-                f"group `{standard.group}`"
-                for standard in standards
-                if standard.group and self.gid(standard.group) is None
-            }
-        )
+        named = {pair for one in standards for pair in (("user", one.user), ("group", one.group))}
+        return sorted(f"{kind} `{name}`" for kind, name in named if name and not accounts.exists(kind, name))
 
     def can_use(self, standard: Standard, status: os.stat_result) -> bool:
         """Whether the standard's account can read a path of its own, or read and write one of its group."""

@@ -132,9 +132,9 @@ class Placement:
             )
         self.ledger.record("directory", str(path), **(facts | {"created": status is None}))
 
-    def _make_directory(self, path: Path, mode: int, uid: int | None, gid: int | None) -> None:
+    def _make_directory(self, path: Path, mode: int, uid: int, gid: int) -> None:
         self._make_parents(path)
-        files.own_directory(files.behind_link(path), mode, _existing(uid, path), _existing(gid, path))
+        files.own_directory(files.behind_link(path), mode, uid, gid)
 
     def file(self, item: File, secret: bool = False) -> None:
         """Write the file that `item` describes, with its content, mode and owner. The content of an earlier
@@ -173,10 +173,10 @@ class Placement:
             self.changes.make(str(path), old, new, lambda: self._write(path, content, mode, uid, gid))
         self.ledger.record("file", str(path), **(facts | {"created": status is None}))
 
-    def _write(self, path: Path, content: bytes, mode: int, uid: int | None, gid: int | None) -> None:
+    def _write(self, path: Path, content: bytes, mode: int, uid: int, gid: int) -> None:
         self.before_change(path)
         self._make_parents(path.parent)
-        files.write(path, content, mode, _existing(uid, path), _existing(gid, path))
+        files.write(path, content, mode, uid, gid)
 
     def link(self, item: Link) -> None:
         """Make the link point to its target."""
@@ -236,14 +236,15 @@ class Placement:
     def _keep(self, path: Path, content: bytes) -> Facts:
         return {"original": {"sha256": self.ledger.keep(content), **_original(path.lstat())}}
 
-    def _ids(self, item: OwnedPath) -> tuple[int | None, int | None]:
+    def _ids(self, item: OwnedPath) -> tuple[int, int]:
+        """The ids of a path's user and group. Only check mode accepts a missing account, as -1."""
         uid, gid = accounts.uid(item["user"]), accounts.gid(item["group"])
         for kind, name, number in (("user", item["user"], uid), ("group", item["group"], gid)):
             if number is None and not self.changes.check:
                 raise files.Refused(
                     f"`{item['path']}` must belong to the {kind} `{name}`, which does not exist"
                 )
-        return uid, gid
+        return -1 if uid is None else uid, -1 if gid is None else gid
 
 
 def _program(content: bytes | None) -> str:
@@ -253,13 +254,7 @@ def _program(content: bytes | None) -> str:
     return f"(program {files.digest(content)[:6]}, {len(content.splitlines())} lines, not shown)\n"
 
 
-def _existing(number: int | None, path: Path) -> int:
-    if number is None:
-        raise files.Refused(f"`{path}` must belong to an account that does not exist")
-    return number
-
-
-def _refuse_other_owner(item: OwnedPath, status: os.stat_result, uid: int | None) -> None:
+def _refuse_other_owner(item: OwnedPath, status: os.stat_result, uid: int) -> None:
     """Raise Refused when an existing directory belongs to another user."""
     if status.st_uid != uid:
         owner = describe(status.st_uid, status.st_gid, stat.S_IMODE(status.st_mode))
@@ -271,7 +266,7 @@ def _refuse_other_owner(item: OwnedPath, status: os.stat_result, uid: int | None
         )
 
 
-def _is_as_wanted(status: os.stat_result | None, mode: int, uid: int | None, gid: int | None) -> bool:
+def _is_as_wanted(status: os.stat_result | None, mode: int, uid: int, gid: int) -> bool:
     return status is not None and (stat.S_IMODE(status.st_mode), status.st_uid, status.st_gid) == (
         mode,
         uid,

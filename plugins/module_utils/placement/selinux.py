@@ -26,8 +26,6 @@ PROTOCOL = "tcp"
 # It has `semanage`, which minimal installations lack.
 PACKAGE = "policycoreutils-python-utils"
 
-Run = Callable[[Sequence[str]], tuple[bool, str]]
-
 
 class PortLabel(TypedDict):
     """The type that SELinux must give a port."""
@@ -75,14 +73,12 @@ def restore(paths: Iterable[str | Path]) -> None:
     """
     existing = [str(path) for path in paths if os.path.lexists(path)]
     if existing and enabled():
-        checked_run(["restorecon", *existing])
+        checked_run("restorecon", *existing)
 
 
-def checked_run(command: Sequence[str], act: Run | None = None) -> str:
-    """Run a command, by the function `act` if given, and return its output. Raises SelinuxError when it
-    fails.
-    """
-    done, said = (act or run)(command)
+def checked_run(*command: str) -> str:
+    """Run a command, and return its output. Raises SelinuxError when it fails."""
+    done, said = run(command)
     if not done:
         words = shlex.join(command)
         cause = (said.strip().splitlines() or ["it printed no reason"])[-1]
@@ -111,13 +107,10 @@ class Labels:
     ledger: Ledger
     changes: Changes
     install: Callable[[str], None]
-    run: Run = run
-    label_of: Callable[[Path], str] = label_of
-    find: Callable[[str], str | None] = lambda name: programs.find(name)
 
     def converge(self, ports: Sequence[PortLabel], directories: Sequence[DirectoryLabel]) -> None:
         """Give each port, and each directory with everything in it, its wanted SELinux type."""
-        if (ports or directories) and not self.find("semanage"):
+        if (ports or directories) and not programs.find("semanage"):
             self.install(PACKAGE)
             if self.changes.check:
                 return
@@ -131,7 +124,7 @@ class Labels:
     def _ports(self) -> list[tuple[str, int, int]]:
         """(SELinux type, first port, last port) of each range of TCP ports that is labelled for a service."""
         labelled = []
-        for line in self._do("semanage", "port", "-l", "-n").splitlines():
+        for line in checked_run("semanage", "port", "-l", "-n").splitlines():
             name, protocol, listed = [*line.split(None, 2), "", "", ""][:3]
             if protocol != PROTOCOL or GENERIC.match(name):
                 continue
@@ -153,31 +146,28 @@ class Labels:
 
     def _directory(self, path: str, wanted: str) -> None:
         expected = re.escape(pattern(path))
-        rules = self._do("semanage", "fcontext", "-l", "-C", "-n")
+        rules = checked_run("semanage", "fcontext", "-l", "-C", "-n")
         if not re.search(rf"^{expected}\s.*:{re.escape(wanted)}:", rules, re.MULTILINE):
             command = ["fcontext", "-a", "-t", wanted, pattern(path)]
             self._add(f"path {pattern(path)}", wanted, command)
-        present = self.label_of(Path(path))
+        present = label_of(Path(path))
         if present != wanted and Path(path).is_dir():
             before, after = f"{present}\n", f"{wanted}\n"
-            self.changes.make(path, before, after, lambda: self._do("restorecon", "-R", path))
+            self.changes.make(path, before, after, lambda: checked_run("restorecon", "-R", path))
 
     def _add(self, name: str, wanted: str, command: Sequence[str]) -> None:
-        self.changes.make(f"SELinux {name}", "", f"{wanted}\n", lambda: self._do("semanage", *command))
+        self.changes.make(f"SELinux {name}", "", f"{wanted}\n", lambda: checked_run("semanage", *command))
         self.ledger.record(KIND, name, created=True, type=wanted)
 
-    def _do(self, *command: str) -> str:
-        return checked_run(command, self.run)
 
-
-def retire(entry: Entry, verdict: UninstallReport, check: bool, act: Run = run) -> None:
+def retire(entry: Entry, verdict: UninstallReport, check: bool) -> None:
     """Remove the SELinux label that a ledger entry records, and add that to the uninstall report `verdict`.
-    `act` runs the command; with `check` it is only reported. Raises SelinuxError.
+    With `check` it is only reported. Raises SelinuxError.
     """
     kind, _, rest = str(entry["name"]).partition(" ")
     words = ["fcontext", "-d", rest] if kind == "path" else ["port", "-d", "-p", *rest.split()]
     if not check:
-        done, said = act(["semanage", *words])
+        done, said = run(["semanage", *words])
         if not done and "is not defined" not in said:
             command = " ".join(["semanage", *words])
             raise SelinuxError(f"`{command}` failed: {said.strip()}", f"sudo {command}")

@@ -52,23 +52,21 @@ class Policy:
 
 
 @pytest.fixture
-def policy() -> Policy:
-    return Policy()
+def policy(monkeypatch: pytest.MonkeyPatch) -> Policy:
+    made = Policy()
+    monkeypatch.setattr(selinux, "run", made.run)
+    monkeypatch.setattr(selinux, "label_of", lambda path: made.labels.get(str(path), ""))
+    monkeypatch.setattr(selinux.programs, "find", lambda name: f"/usr/sbin/{name}")
+    return made
 
 
-def labels(policy: Policy, root: Path, check: bool = False, **more: Any) -> selinux.Labels:
-    found = {"find": lambda name: f"/usr/sbin/{name}", "install": pytest.fail, **more}
-    return selinux.Labels(
-        ledger=Ledger("redis", root / "ledger"),
-        changes=Changes(check=check),
-        run=policy.run,
-        label_of=lambda path: policy.labels.get(str(path), ""),
-        **found,
-    )
+def labels(root: Path, check: bool = False, install: Any = pytest.fail) -> selinux.Labels:
+    ledger = Ledger("redis", root / "ledger")
+    return selinux.Labels(ledger=ledger, changes=Changes(check=check), install=install)
 
 
 def test_a_port_of_nobodys_gets_its_type(policy: Policy, tmp_path: Path) -> None:
-    one = labels(policy, tmp_path)
+    one = labels(tmp_path)
     one.converge([{"port": 6380, "type": "redis_port_t"}], [])
     assert policy.changes == ["semanage port -a -t redis_port_t -p tcp 6380"]
     assert one.ledger.find("selinux", "port tcp 6380") is not None
@@ -77,7 +75,7 @@ def test_a_port_of_nobodys_gets_its_type(policy: Policy, tmp_path: Path) -> None
 
 @pytest.mark.parametrize("port", [6379, 26379])
 def test_a_port_that_has_its_type_is_left_alone(policy: Policy, tmp_path: Path, port: int) -> None:
-    one = labels(policy, tmp_path)
+    one = labels(tmp_path)
     one.converge([{"port": port, "type": "redis_port_t"}], [])
     assert (policy.changes, one.changes.names, one.ledger.entries) == ([], [], [])
 
@@ -85,13 +83,13 @@ def test_a_port_that_has_its_type_is_left_alone(policy: Policy, tmp_path: Path, 
 @pytest.mark.parametrize("port", [8080, 10005])
 def test_a_port_of_another_service_is_refused(policy: Policy, tmp_path: Path, port: int) -> None:
     with pytest.raises(selinux.SelinuxError, match=f"port {port} has the SELinux type `http_cache") as failed:
-        labels(policy, tmp_path).converge([{"port": port, "type": "redis_port_t"}], [])
+        labels(tmp_path).converge([{"port": port, "type": "redis_port_t"}], [])
     assert f"grep -w {port}" in failed.value.hint
     assert policy.changes == []
 
 
 def test_check_mode_tells_and_does_nothing(policy: Policy, tmp_path: Path) -> None:
-    one = labels(policy, tmp_path, check=True)
+    one = labels(tmp_path, check=True)
     one.converge(
         [{"port": 6380, "type": "redis_port_t"}], [{"path": str(tmp_path), "type": "redis_var_lib_t"}]
     )
@@ -100,14 +98,14 @@ def test_check_mode_tells_and_does_nothing(policy: Policy, tmp_path: Path) -> No
 
 
 def test_a_directory_gets_a_rule_and_its_content_the_type(policy: Policy, tmp_path: Path) -> None:
-    labels(policy, tmp_path).converge([], [{"path": str(tmp_path), "type": "redis_var_lib_t"}])
+    labels(tmp_path).converge([], [{"path": str(tmp_path), "type": "redis_var_lib_t"}])
     rule = selinux.pattern(str(tmp_path))
     added = f"semanage fcontext -a -t redis_var_lib_t {rule}"
     assert policy.changes == [added, f"restorecon -R {tmp_path}"]
     policy.calls.clear()
     policy.rules = f"{rule}      all files     system_u:object_r:redis_var_lib_t:s0\n"
     policy.labels = {str(tmp_path): "redis_var_lib_t"}
-    labels(policy, tmp_path).converge([], [{"path": str(tmp_path), "type": "redis_var_lib_t"}])
+    labels(tmp_path).converge([], [{"path": str(tmp_path), "type": "redis_var_lib_t"}])
     assert policy.changes == []
 
 
@@ -116,8 +114,11 @@ def test_a_path_is_no_pattern() -> None:
 
 
 @pytest.mark.parametrize("check", [False, True])
-def test_the_tool_is_installed_when_a_label_is_needed(policy: Policy, tmp_path: Path, check: bool) -> None:
-    one = labels(policy, tmp_path, check, find=lambda name: None, install=policy.calls.append)
+def test_the_tool_is_installed_when_a_label_is_needed(
+    policy: Policy, tmp_path: Path, check: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(selinux.programs, "find", lambda name: None)
+    one = labels(tmp_path, check, install=policy.calls.append)
     one.converge([], [])
     assert policy.calls == []
     one.converge([{"port": 6380, "type": "redis_port_t"}], [])
@@ -128,16 +129,16 @@ def test_the_tool_is_installed_when_a_label_is_needed(policy: Policy, tmp_path: 
 def test_a_command_that_fails_is_shown(policy: Policy, tmp_path: Path) -> None:
     policy.broken = "port -a"
     with pytest.raises(selinux.SelinuxError, match="6380` failed: ValueError: it is broken") as failed:
-        labels(policy, tmp_path).converge([{"port": 6380, "type": "redis_port_t"}], [])
+        labels(tmp_path).converge([{"port": 6380, "type": "redis_port_t"}], [])
     assert failed.value.hint.startswith("sudo semanage port -a")
 
 
 def test_labels_go_with_the_stack(policy: Policy) -> None:
     verdict = UninstallReport()
     for name in ("port tcp 6380", r"path /data/a b(/.*)?"):
-        selinux.retire({"kind": "selinux", "name": name}, verdict, False, policy.run)
+        selinux.retire({"kind": "selinux", "name": name}, verdict, False)
     assert policy.calls == ["semanage port -d -p tcp 6380", "semanage fcontext -d /data/a b(/.*)?"]
-    selinux.retire({"kind": "selinux", "name": "port tcp 1"}, verdict, True, policy.run)
+    selinux.retire({"kind": "selinux", "name": "port tcp 1"}, verdict, True)
     assert len(policy.calls) == 2 and len(verdict.removed) == 3
 
 
@@ -145,7 +146,6 @@ def test_labels_go_with_the_stack(policy: Policy) -> None:
 def enforced(policy: Policy, monkeypatch: pytest.MonkeyPatch) -> Policy:
     """A host whose kernel labels files."""
     monkeypatch.setattr(selinux, "enabled", lambda: True)
-    monkeypatch.setattr(selinux, "run", policy.run)
     return policy
 
 
