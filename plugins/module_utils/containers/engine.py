@@ -66,16 +66,9 @@ def describe_docker() -> Engine:
         answer["compose"] = plugin.strip().lstrip("v")
         # Only a command that needs the engine prints why it does not answer.
         containers = inspect_listed("ps", "--all", "--quiet", "--no-trunc", seconds=PATIENCE)
-        answer["published"], answer["services"] = _published_ports(containers), _services(containers)
-        labels = [container["Config"]["Labels"] or {} for container in containers]
-        answer["values"] = {
-            label[PROJECT]: label[VALUES] for label in labels if PROJECT in label and VALUES in label
-        }
-        answer["brokers"] = {
-            config["Labels"][PROJECT]: config["Image"]
-            for config in (container["Config"] for container in containers)
-            if PROJECT in (config["Labels"] or {}) and config["Labels"].get(SERVICE) == "rabbitmq-server"
-        }
+        answer["published"] = _published_ports(containers)
+        for config in (container["Config"] for container in containers):
+            _add_to_project(answer, config["Labels"] or {}, config["Image"])
     except DockerError as error:
         answer["fault"] = str(error)
     return answer
@@ -96,13 +89,16 @@ def _published_ports(containers: Iterable[Mapping[str, Any]]) -> list[PublishedP
     ]
 
 
-def _services(containers: Iterable[Mapping[str, Any]]) -> dict[str, list[str]]:
-    services: dict[str, list[str]] = {}
-    for container in containers:
-        labels = container["Config"]["Labels"] or {}
-        if PROJECT in labels and SERVICE in labels:
-            services.setdefault(labels[PROJECT], []).append(labels[SERVICE])
-    return services
+def _add_to_project(answer: Engine, labels: Mapping[str, str], image: str) -> None:
+    """Note what a container tells of its compose project, if it has one."""
+    if PROJECT not in labels:
+        return
+    if SERVICE in labels:
+        answer["services"].setdefault(labels[PROJECT], []).append(labels[SERVICE])
+    if VALUES in labels:
+        answer["values"][labels[PROJECT]] = labels[VALUES]
+    if labels.get(SERVICE) == "rabbitmq-server":
+        answer["brokers"][labels[PROJECT]] = image
 
 
 def _pid_files() -> list[Path]:
