@@ -92,8 +92,6 @@ plan:
     before, after, message and hint.
   type: list
   returned: with the state compared
-restored: {description: Objects that were restored., type: list, returned: with the state restored}
-enabled: {description: Feature flags that were enabled., type: list, returned: with features_enabled}
 notes: {description: A C(message) with a C(hint) each., type: list, returned: success}
 faults: {description: The reasons not to stop the node., type: list, returned: failure}
 """
@@ -179,7 +177,7 @@ def restore_undeclared(broker: Broker, params: Params, check: bool) -> Result:
     notes = [about_broker(text, hint) for text in refusals]
     names = restore.names(missing)
     diff = {"before": "", "after": "".join(f"{name}\n" for name in names)}
-    return {"changed": bool(names), "restored": names, "notes": notes, "diff": diff}
+    return {"changed": bool(names), "notes": notes, "diff": diff}
 
 
 def enable_features(broker: Broker, params: Params, check: bool) -> Result:
@@ -188,12 +186,12 @@ def enable_features(broker: Broker, params: Params, check: bool) -> Result:
         broker.read(0)
     except BrokerError:
         if check:
-            return {"changed": False, "enabled": [], "notes": []}
+            return {"changed": False, "notes": []}
         raise
     enabled = feature_flags.enable(broker, check)
     after = "".join(f"feature flag {flag}: enabled\n" for flag in enabled)
     diff = {"before": after.replace(": enabled", ": disabled"), "after": after}
-    return {"changed": bool(enabled), "enabled": enabled, "notes": [], "diff": diff}
+    return {"changed": bool(enabled), "notes": [], "diff": diff}
 
 
 def refuse_unsafe_stop(broker: Broker, params: Params, check: bool) -> Result:

@@ -49,7 +49,7 @@ options:
     required: true
 attributes:
   check_mode:
-    description: Returns the applications whose commands would run.
+    description: Tells whether any command would run.
     support: full
   diff_mode:
     description: Shows nothing, since commands may contain secrets.
@@ -57,11 +57,6 @@ attributes:
 """
 
 RETURN = r"""
-applications:
-  description: Applications whose commands ran, or would run in check mode.
-  type: list
-  elements: str
-  returned: success
 reports: {description: The report of each trial import., type: dict, returned: when not in check mode}
 """
 
@@ -79,7 +74,6 @@ def main() -> None:
         compose = Compose(params["file"], params["env_file"], params["project"])
         record = Path(params["record"])
         due = [] if params["only_import"] else release_commands.pending_releases(record, params["releases"])
-        applications = [str(release["label"]) for release in due]
         reports = {}
         if not module.check_mode:
             try:
@@ -89,7 +83,7 @@ def main() -> None:
                 release_commands.run_due(compose, record, due)
             finally:
                 compose.forget_private_layers()
-        module.exit_json(changed=bool(applications), applications=applications, reports=reports)
+        module.exit_json(changed=bool(due), reports=reports)
 
 
 if __name__ == "__main__":

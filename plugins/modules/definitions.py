@@ -101,11 +101,6 @@ author: [Rabbitry (@rabbitry)]
 """
 
 RETURN = r"""
-changes:
-  description: Objects that were changed, or would be in check mode.
-  type: list
-  elements: str
-  returned: always
 undeclared: {description: Undeclared objects of the broker., type: list, elements: str, returned: always}
 remarks: {description: Access that a later step deletes., type: list, elements: str, returned: success}
 has_undeclared_access: {description: Whether a user or right is undeclared., type: bool, returned: success}
@@ -125,7 +120,6 @@ notes:
     a C(hint).
   type: list
   returned: success
-digest: {description: Checksum of the declared objects as the broker has them., type: str, returned: success}
 """
 
 # Seconds to wait for the management API before its plugin is assumed to be disabled.
@@ -173,7 +167,8 @@ def run(module: AnsibleModule) -> dict[str, Any]:
             message = f"RabbitMQ {version} accepted the definitions, but did not change the {first}"
             raise BrokerError(f"{message}: it has {first.before} instead of {first.after}")
     result = outcome(module, ledger, exported, changes, other_changes, pruning)
-    return {**result, "unlisted": staying, "digest": record(module, ledger, exported, pruning.changes)}
+    record(module, ledger, exported, pruning.changes)
+    return {**result, "unlisted": staying}
 
 
 def broker_of(module: AnsibleModule) -> Broker:
@@ -232,7 +227,7 @@ def predict(
     except LoginRefused:
         login = f"login of user `{broker.username}`"
         diff = {"before": f"{login}: refused\n", "after": f"{login}: as declared\n"}
-        return {"changed": True, "changes": [login], "undeclared": [], "diff": diff}
+        return {"changed": True, "undeclared": [], "diff": diff}
     except BrokerError:
         exported = {}
     changes, _, _ = refuse(broker, module.params, ledger, exported)
@@ -301,7 +296,6 @@ def outcome(
     return {
         "remarks": [f"the inventory no longer has the {later}, so this run deletes that"] if later else [],
         "changed": bool(changes or other_changes),
-        "changes": other_changes + [str(change) for change in changes],
         "undeclared": [str(change) for change in spare if change not in ours],
         "has_undeclared_access": any(change.kind in grants.ACCESS for change in (*spare, *ours)),
         "kept": pruning.kept,
@@ -309,9 +303,11 @@ def outcome(
     }
 
 
-def record(module: AnsibleModule, ledger: Ledger, exported: Fields, deleted: list[definitions.Change]) -> str:
-    """Record the declared objects, as the broker has them now, in the ledger; returns their digest. Access
-    that is no longer declared stays in the ledger until it is `deleted`.
+def record(
+    module: AnsibleModule, ledger: Ledger, exported: Fields, deleted: list[definitions.Change]
+) -> None:
+    """Record the declared objects, as the broker has them now, in the ledger. Access that is no longer
+    declared stays in the ledger until it is `deleted`.
     """
     params = module.params
     names = definitions.names(params["definitions"])
@@ -319,7 +315,6 @@ def record(module: AnsibleModule, ledger: Ledger, exported: Fields, deleted: lis
     former = grants.as_names(former_grants(module, ledger, exported), deleted)
     ledger.record("definitions", "rabbitmq", url=params["url"], digest=digest, names=names, former=former)
     ledger.save()
-    return digest
 
 
 def notes(module: AnsibleModule, staying: list[str]) -> list[Fault]:

@@ -94,10 +94,6 @@ written:
   type: list
   elements: str
   returned: with the state joined
-found:
-  description: Differences that were corrected, as C(quorum), and the addresses of removed servers as C(left).
-  type: dict
-  returned: with the state sentinel_updated
 notes:
   description: A C(message) with a C(hint) when servers still run on removed hosts.
   type: list
@@ -179,7 +175,7 @@ def update_sentinel(group: Group, params: Params, check: bool) -> Result:
     except (NotReady, Refused):
         if check:
             # A Sentinel that is not installed yet will start with the declared quorum.
-            return {"changed": False, "found": {}, "notes": []}
+            return {"changed": False, "notes": []}
         raise
     running = differences.pop("strangers", "")
     message = (
@@ -187,7 +183,7 @@ def update_sentinel(group: Group, params: Params, check: bool) -> Result:
         "failovers"
     )
     notes = [{"message": message, "hint": STOP}] if running else []
-    return {"changed": bool(differences), "found": differences, "notes": notes}
+    return {"changed": bool(differences), "notes": notes}
 
 
 STATES: dict[str, Callable[[Group, Params, bool], Result]] = {

@@ -22,25 +22,17 @@ options:
 author: [Rabbitry (@rabbitry)]
 """
 
-RETURN = r"""
-saved:
-  description: Addresses of the Redis servers that saved their data, or would in check mode.
-  type: list
-  elements: str
-  returned: success
-"""
+RETURN = r""" # """
 
 
 def main() -> None:
     with ansible_module(ARGUMENTS, names_host=True) as module:
         password, seconds = module.params["password"], module.params["timeout"]
-        saved = []
-        for server in persistence.servers(Ledger(module.params["owner"]).entries):
-            if persistence.refuses_writes(server, password):
-                saved.append(server.address)
-                if not module.check_mode:
-                    persistence.save_again(server, password, seconds)
-        module.exit_json(changed=bool(saved), saved=saved)
+        servers = persistence.servers(Ledger(module.params["owner"]).entries)
+        failing = [server for server in servers if persistence.refuses_writes(server, password)]
+        for server in () if module.check_mode else failing:
+            persistence.save_again(server, password, seconds)
+        module.exit_json(changed=bool(failing))
 
 
 if __name__ == "__main__":

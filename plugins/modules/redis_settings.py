@@ -72,10 +72,7 @@ author: [Rabbitry (@rabbitry)]
 """
 
 RETURN = r"""
-changes: {description: Settings that were different., type: list, elements: str, returned: success}
 remarks: {description: A line with the reason for a restart., type: list, elements: str, returned: success}
-restarted: {description: Whether Redis was restarted., type: bool, returned: success}
-undeclared: {description: Undeclared users of Redis., type: list, elements: str, returned: success}
 """
 
 
@@ -137,9 +134,6 @@ def main() -> None:
         module.exit_json(
             remarks=[restart] if outcome.restarted else [],
             changed=bool(outcome.changes),
-            changes=[str(change) for change in outcome.changes],
-            restarted=outcome.restarted,
-            undeclared=outcome.undeclared,
             diff=settings.as_diff(outcome.changes),
         )
 

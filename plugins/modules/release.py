@@ -189,11 +189,6 @@ remarks: {description: Lines that name what was removed., type: list, elements: 
 path: {description: Directory of the release., type: str, returned: always}
 digest: {description: The name of the release., type: str, returned: always}
 venv: {description: The name of its environment., type: str, returned: always}
-tasks:
-  description: The tasks of the application, if it was imported in this run.
-  type: list
-  elements: str
-  returned: changed
 needs_servers: {description: Whether the import waits for the servers., type: bool, returned: if it does}
 import_seconds: {description: How long the import took., type: float, returned: if it was imported}
 report:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -86,26 +87,14 @@ def refuses_writes(server: Server, password: str) -> bool:
         return False
 
 
-def save_again(server: Server, password: str, seconds: float = SECONDS) -> bool:
-    """Make Redis save again if its last save failed; returns whether it did. Raises CannotSave.
-
-    False also when it does not answer.
-    """
-    try:
-        with server.session(password) as session:
-            if not _failed(session):
-                return False
-            # `SCHEDULE`: while the append-only file is rewritten a plain BGSAVE is refused.
-            session.call("BGSAVE", "SCHEDULE")
-            if wait_while(lambda: _failed(session), seconds, POLL):
-                message = f"Redis at {server.address} still cannot save to `{server.data}`"
-                raise CannotSave(
-                    message,
-                    "./inv logs redis-server",
-                )
-    except (NotReady, Refused):
-        return False
-    return True
+def save_again(server: Server, password: str, seconds: float = SECONDS) -> None:
+    """Make a Redis that `refuses_writes` save again, unless it no longer answers. Raises CannotSave."""
+    with suppress(NotReady, Refused), server.session(password) as session:
+        # `SCHEDULE`: while the append-only file is rewritten a plain BGSAVE is refused.
+        session.call("BGSAVE", "SCHEDULE")
+        if wait_while(lambda: _failed(session), seconds, POLL):
+            message = f"Redis at {server.address} still cannot save to `{server.data}`"
+            raise CannotSave(message, "./inv logs redis-server")
 
 
 def _failed(session: Session) -> bool:

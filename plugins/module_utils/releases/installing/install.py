@@ -310,7 +310,6 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
                     unconsumed_queue_warnings(params["module"], imported.queues, consumed) if consumed else []
                 )
                 result |= {
-                    "tasks": imported.tasks,
                     "notes": imported.notes + queue_notes,
                     "report": imported.report,
                     "import_seconds": imported.seconds,
