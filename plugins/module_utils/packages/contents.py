@@ -126,7 +126,8 @@ class Contents:
     def record(self, manager: Manager, *, check: bool) -> None:
         """Record the paths as they are now. That is no change of the host, so it has no diff."""
         if text := self.text(manager):
-            file: File = {"path": str(self.file), "content": text, "mode": "0600", **layout.HERE.owner}
+            user, group = layout.HERE.owner["user"], layout.HERE.owner["group"]
+            file = File(path=str(self.file), content=text, mode="0600", user=user, group=group)
             Placement(self.ledger, check).file(file)
 
     def differences(self) -> Iterator[Loss | Deviation]:

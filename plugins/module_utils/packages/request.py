@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ..host.layout import Owner
+from ..placement.arguments import File
 from ..placement.place import Placement
 from ..records.ledger import Ledger, load_all
 from . import managers, pins
@@ -99,7 +100,15 @@ class Request:
         placement = Placement(Ledger(LEDGER), check)
         try:
             for file in self.sources:
-                placement.file({"path": file["path"], "content": file["content"], "mode": "0644", **OWNER})
+                placement.file(
+                    File(
+                        path=file["path"],
+                        content=file["content"],
+                        mode="0644",
+                        user=OWNER["user"],
+                        group=OWNER["group"],
+                    )
+                )
         finally:
             if not check and self.sources:
                 placement.ledger.save()
