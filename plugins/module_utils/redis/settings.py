@@ -42,9 +42,6 @@ class Difference:
     live: str
     declared: str
 
-    def __str__(self) -> str:
-        return f"{self.name} {self.declared}"
-
 
 def parse(text: str) -> Settings:
     """{setting: words} in the text of a redis.conf; of repeated settings the last one counts."""

@@ -327,7 +327,7 @@ def test_a_replica_s_login_at_its_master_is_kept_and_never_told(monkeypatch: pyt
     server = serve(monkeypatch, fake, replicates=True)
     assert server.predict().changes == [settings.MASTER_LOGIN]
     outcome = server.converge()
-    assert [str(one) for one in outcome.changes] == ["masterauth as declared"]
+    assert [(one.name, one.declared) for one in outcome.changes] == [("masterauth", "as declared")]
     assert fake.live["masterauth"] == "x" and fake.restarts == 0
     assert server.converge().changes == []
     assert serve(monkeypatch, Fake({**LIVE, "masterauth": "former"})).predict().changes == []

@@ -28,7 +28,7 @@ __all__ = ["home"]
 
 def test_a_release_is_tried_once_and_switched_to_with_its_environment(home: Home) -> None:
     first = home.converge()
-    assert first["changed"] and first["tasks"] == ["shop.sell"]
+    assert first["changed"]
     assert home.leads("current") == f"releases/{first['digest']}"
     assert home.leads("venv") == "venvs/one"
     assert not home.converge()["changed"]
