@@ -38,27 +38,17 @@ def too_open(releases: VersionedDirectory, named: Sequence[str]) -> list[str]:
     """The complete releases that every account can read as a whole, although `named` does not ask for it."""
     complete = sorted(note.parent.name for note in releases.root.glob(f"*/{NOTE}"))
     is_asked = WHOLE in (str(PurePosixPath(part)) for part in named)
-    return [] if is_asked else [digest for digest in complete if WHOLE in public_of(releases, digest)]
-
-
-def public_of(releases: VersionedDirectory, digest: str) -> list[str]:
-    """The paths of a complete release that other accounts may read."""
-    return list(releases.facts(digest).public)
+    return [] if is_asked else [digest for digest in complete if WHOLE in releases.facts(digest).public]
 
 
 def served(releases: VersionedDirectory, digest: str) -> tuple[str, ...]:
     """The public paths of a complete release as absolute ones, each with a slash at its end."""
     release = releases.path(digest)
-    public = [release / part for part in public_of(releases, digest)]
+    public = [release / part for part in releases.facts(digest).public]
     # A path of the project may be a link to another one.
-    public += [
-        release / path.resolve().relative_to(release.resolve()) for path in public if _is_in(path, release)
-    ]
+    real, targets = release.resolve(), [path.resolve() for path in public]
+    public += [release / target.relative_to(real) for target in targets if target.is_relative_to(real)]
     return tuple(f"{path}/" for path in public)
-
-
-def _is_in(path: Path, release: Path) -> bool:
-    return path.resolve().is_relative_to(release.resolve())
 
 
 def is_private(path: str, public: tuple[str, ...]) -> bool:

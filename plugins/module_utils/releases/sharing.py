@@ -12,7 +12,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from . import manifest, privacy, repair
+from . import manifest, repair
 from .manifest import Manifest
 from .shapes import Account
 from .side_by_side import VersionedDirectory
@@ -36,7 +36,7 @@ class BaseRelease:
         recorded = Manifest.read(releases.records(digest))
         if recorded is None or recorded.only_code or not account.get("user"):
             return None
-        is_as_open = {str(PurePosixPath(one)) for one in public} <= set(privacy.public_of(releases, digest))
+        is_as_open = {str(PurePosixPath(one)) for one in public} <= set(releases.facts(digest).public)
         return cls(str(releases.path(digest)), recorded, account["group"]) if is_as_open else None
 
     def link(self, name: str, wanted: Manifest, target: str) -> bool:

@@ -97,8 +97,7 @@ class VersionedDirectory:
 
     def linked(self, link: str) -> str:
         """The digest that the link `<home>/<link>` points to, "" without such a link."""
-        path = self.home / link
-        return path.readlink().name if path.is_symlink() else ""
+        return Path(target(self.home, link)).name
 
     def prune(self, keep: int, used: set[str], ledger: Ledger) -> list[str]:
         """Remove old releases or environments until `keep` are left. The digests in `used` always stay, and

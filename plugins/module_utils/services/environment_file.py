@@ -21,20 +21,15 @@ def environment_file(variables: Mapping[str, object]) -> str:
     Every value is quoted: `a"b$c` becomes `"a\"b\$c"`; a newline is kept. Raises ValueError for a name
     that is invalid in a shell, and for a value with a NUL byte.
     """
-    return "".join(f"{_valid_name(name)}={_quoted(name, str(value))}\n" for name, value in variables.items())
-
-
-def _valid_name(name: str) -> str:
-    if not NAME.fullmatch(name):
-        raise ValueError(f"`{name}` is not a valid name of a variable: letters, digits and _ only")
-    return name
-
-
-def _quoted(name: str, value: str) -> str:
-    if "\0" in value:
-        raise ValueError(f"environment variable `{name}` holds a NUL byte")
-    escaped = ESCAPED.sub(r"\\\1", value)
-    return f'"{escaped}"'
+    lines = []
+    for name, value in variables.items():
+        if not NAME.fullmatch(name):
+            raise ValueError(f"`{name}` is not a valid name of a variable: letters, digits and _ only")
+        if "\0" in str(value):
+            raise ValueError(f"environment variable `{name}` holds a NUL byte")
+        escaped = ESCAPED.sub(r"\\\1", str(value))
+        lines.append(f'{name}="{escaped}"\n')
+    return "".join(lines)
 
 
 def variables_in(path: str) -> dict[str, str]:

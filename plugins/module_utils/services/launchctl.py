@@ -76,12 +76,11 @@ def load(label: str, path: str) -> None:
     _do("bootstrap", domain, path)
 
 
-def unload(label: str) -> bool:
-    """Unload a job, which also ends it, without waiting for that; False when it is not loaded."""
+def unload(label: str) -> None:
+    """Unload a job, which also ends it, without waiting for that, if it is loaded."""
     domain, _ = find(label)
     if domain:
         _do("bootout", f"{domain}/{label}", accept=(0, NOT_LOADED, STOPPING))
-    return bool(domain)
 
 
 def signal(label: str, name: str) -> None:

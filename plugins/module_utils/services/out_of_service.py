@@ -82,9 +82,7 @@ def parse_marks(text: str) -> Marks:
 
 def read(root: Path = ledger.ROOT) -> Marks:
     """Read from this host's maintenance.json which hosts are in maintenance; none without that file."""
-    with suppress(OSError):
-        return parse_marks((root.parent / FILE).read_text(encoding="utf-8", errors="replace"))
-    return Marks()
+    return parse_marks(files.text_or_empty(root.parent / FILE))
 
 
 def write(marks: Marks, root: Path = ledger.ROOT) -> None:

@@ -212,7 +212,9 @@ def wait(
                 del pending[name]
         if pending:
             time.sleep(_pause(time.monotonic() - began))
-            wait_while(lambda: not any(_passes(service) for service in pending.values()), ASK, POLL)
+            wait_while(
+                lambda: all(why_not_ready(one.ready, one.working_dir) for one in pending.values()), ASK, POLL
+            )
     return ready, faults
 
 
@@ -221,11 +223,6 @@ def _pause(waited: float) -> float:
     process passes the readiness check until its longest task has ended.
     """
     return min(ASK, max(POLL, waited / 40))
-
-
-def _passes(service: Service) -> bool:
-    """Whether the service passes its readiness check, or has none; the supervisor is not asked."""
-    return not has_check(service.ready) or not why_not_ready(service.ready, service.working_dir)
 
 
 def _describe_end(state: State, crashes: int, reason: str) -> str:

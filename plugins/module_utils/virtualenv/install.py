@@ -38,11 +38,7 @@ class PackageInstaller:
         elif wanted or application:
             self.install_resolved(wanted, leading, lock, application)
         else:
-            self.install_lock(lock)
-
-    def install_lock(self, lock: str) -> None:
-        """Install exactly the packages of the lock file, and check their hashes."""
-        self._sync(requirements.lines(lock), "--require-hashes")
+            self._sync(requirements.lines(lock), "--require-hashes")
 
     def install_own_lock(self, own: str, leading: str, lock: str, application: str) -> None:
         """Install the packages of the application's `own` lock file, then those that only the stack's Celery
@@ -114,13 +110,12 @@ class PackageInstaller:
 
     def _compile(self, preferred: str, *arguments: str) -> list[Line]:
         """Resolve the requirements files in `arguments`, with the versions of `preferred` where they fit."""
-        options = ("--quiet", "--no-header", "--no-annotate", "--generate-hashes", "--no-strip-extras")
-        python = ("--python", str(self.path / "bin" / "python"))
+        options = ("--no-header", "--no-annotate", "--generate-hashes", "--no-strip-extras")
         # uv keeps the versions that the output file already has, if they fit.
         lines = requirements.lines(preferred)
         lines += [] if any(line.name == "setuptools" for line in lines) else requirements.lines(SETUPTOOLS)
         with self._file(lines) as output_file:
-            self.program.run("pip", "compile", *options, *python, "--output-file", output_file, *arguments)
+            self._pip("compile", *options, "--output-file", output_file, *arguments)
             return requirements.lines(Path(output_file).read_text(encoding="utf-8"))
 
     def _add(self, sources: list[Line], lines: list[Line], installed: set[str]) -> list[Line]:
@@ -150,8 +145,7 @@ class PackageInstaller:
         self._write_lock(requirements.joined(lines))
 
     def _pip(self, action: str, *words: str) -> None:
-        python = ("--python", str(self.path / "bin" / "python"))
-        self.program.run("pip", action, "--quiet", *python, *words)
+        self.program.run("pip", action, "--quiet", "--python", str(self.path / "bin" / "python"), *words)
 
     def _write_lock(self, text: str) -> None:
         """Write lock.txt for people to read; without options, which may have passwords."""

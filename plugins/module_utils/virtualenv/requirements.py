@@ -59,14 +59,12 @@ def lines(text: str) -> list[Line]:
 
 
 def _line(text: str) -> Line:
-    plain = HASH.sub("", text).strip()
+    plain, hashed = HASH.sub("", text).strip(), HASH.search(text) is not None
     parts = NAME.fullmatch(plain)
     if plain.startswith("-") or parts is None or re.match(r"[/\\:]", parts["rest"]):
-        return Line(text, hashed=HASH.search(text) is not None)
+        return Line(text, hashed=hashed)
     exact = EXACT.fullmatch(parts["rest"])
-    return Line(
-        text, normalised(parts["name"]), exact["version"] if exact else "", HASH.search(text) is not None
-    )
+    return Line(text, normalised(parts["name"]), exact["version"] if exact else "", hashed)
 
 
 def normalised(name: str) -> str:

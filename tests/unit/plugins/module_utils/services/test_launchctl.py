@@ -152,13 +152,13 @@ def test_a_job_of_the_login_is_found_from_ssh(
         {f"print user/{UID}": (113, ""), f"print gui/{UID}": (0, RUNNING), "bootout": (36, "in progress")}
     )
     assert launchctl.find("rabbitry.app")[0] == f"gui/{UID}"
-    assert launchctl.unload("rabbitry.app")
+    launchctl.unload("rabbitry.app")
     assert asked[-1] == ["bootout", f"gui/{UID}/rabbitry.app"]
 
 
 def test_a_job_that_is_not_loaded_is_not_stopped(says: Answers) -> None:
     asked = says({"print": (113, "")})
-    assert not launchctl.unload("rabbitry.app")
+    launchctl.unload("rabbitry.app")
     assert all(words[0] == "print" for words in asked)
 
 

@@ -62,7 +62,7 @@ def installer(program: FakeUv, tmp_path: Path) -> PackageInstaller:
 
 
 def test_the_set_is_taken_as_it_is(installer: PackageInstaller, program: FakeUv, tmp_path: Path) -> None:
-    installer.install_lock(SET)
+    installer.install(SET, "", "", "", "")
     ((verb, text, words),) = program.calls
     assert (verb, text) == ("sync", SET.splitlines())
     assert "--require-hashes" in words
