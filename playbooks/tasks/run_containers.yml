@@ -6,13 +6,13 @@
     project: "{{ wiring_project }}"
     state: saved
 
-- name: Change the containers, or go back
+- name: Update the containers, or go back
   block:
-    - name: Change the containers
+    - name: Update the containers
       ansible.builtin.import_tasks: change_containers.yml
   always:
     # Once all containers have started, no files are saved any more, and this does nothing.
-    - name: Go back to the saved files
+    - name: Restore the saved files
       rabbitry.stack.containers:
         file: "{{ rabbitry_plan.containers.compose_file }}"
         env_file: "{{ rabbitry_plan.containers.directory }}/.env"

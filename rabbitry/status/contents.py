@@ -16,6 +16,11 @@ def whose(env: str, hosts: Sequence[str], *, is_contained: bool) -> str:
     return f"the stack of the environment `{env}` {place}"
 
 
+def on_option(*places: str) -> str:
+    """Return ` --on compose`, for a hint to run `up`, if one of `places` is `compose`; else ""."""
+    return f" --on {COMPOSE}" if COMPOSE in places else ""
+
+
 def broker_of(stack: Stack) -> str:
     """Describe the stack's RabbitMQ and its hosts for a message."""
     hosts = [host.name for host in stack.hosts if "brokers" in host.groups]

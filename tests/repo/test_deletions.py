@@ -101,6 +101,7 @@ EXCEPTIONS = {
         services/supervisord.py finish start
     """,
     "it is in the state directory, in a cache, or was written by the same command": """
+        containers/put_back.py forget go_back save
         in_application/dev_guard.py refusal_of_queues
         plugins/action/containment.py run
         plugins/action/managed_objects.py run

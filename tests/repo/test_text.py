@@ -41,7 +41,7 @@ TAKES_APART = {"startswith", "endswith", "split", "rsplit", "partition", "rparti
 MAY_READ = {
     # Evidence that an earlier release has saved has only the words.
     ("celery_app.py", "NO_PYTHON in evidence.app.fault"),
-    ("host.py", "NOT_RUNNING in change['why']"),
+    ("host.py", "NOT_RUNNING not in one['why']"),
     ("rabbitmq_node.py", "UNREADABLE not in sentence"),
     ("rabbitmq_start.py", "re.search(f'{COOKIE}` is {user}', sentence)"),
     ("rabbitmq_start.py", "OWNED_BY_ROOT.search(sentence)"),

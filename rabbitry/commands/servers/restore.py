@@ -27,7 +27,8 @@ from rabbitry.servers.clients import Clients
 from rabbitry.smoke.proof import prove
 from rabbitry.stack import secrets
 from rabbitry.stack.environment import DEFAULT, ROOT, Environment, of_servers
-from rabbitry.stack.model import BROKER, COMPOSE, Stack
+from rabbitry.stack.model import BROKER, Stack
+from rabbitry.status import contents
 
 ON_HOST = re.compile(r"(?P<host>[^/]+):(?P<place>/.*[^/])/*")
 
@@ -241,7 +242,7 @@ def on_new_controller(
     environment.prepare()
     top = environment.project_folder or environment.root
     report.warnings(controller_files.unpack(kept.read(controller_files.NAME), top, environment.state))
-    carrier = f" --on {COMPOSE}" if COMPOSE in (chosen.get("on"), kept.manifest["runs_on"]) else ""
+    carrier = contents.on_option(chosen.get("on", ""), kept.manifest["runs_on"])
     report.table(
         [
             ("inventory", str(environment.inventory)),
