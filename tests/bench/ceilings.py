@@ -18,7 +18,7 @@ OVER_SSH = {
     "status": Counts(starts=0, tasks=0, ssh=4),
     "logs": Counts(starts=0, tasks=0, ssh=4),
     "tasks": Counts(starts=0, tasks=0, ssh=4),
-    "one setting": Counts(starts=1, tasks=32, ssh=26 + RENEWALS),
+    "one setting": Counts(starts=1, tasks=20, ssh=14 + RENEWALS),
     "deploy of code": Counts(starts=0, tasks=0, ssh=13 + RENEWALS),
     "deploy of a task": Counts(starts=1, tasks=33, ssh=25 + RENEWALS),
 }

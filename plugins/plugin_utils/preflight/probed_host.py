@@ -259,7 +259,7 @@ class ProbedHost:
         before = "" if full or upgrades or facts["run"] or not facts["seal"] else facts["seal"]["digest"]
         with_work = self._roles_with_work(before, digest) if reasons else set()
         has_only_objects = fingerprint.changed_parts(before, digest) == {roles.OBJECTS}
-        in_turn = self._takes_turns(with_work)
+        in_turn = no_longer_declared.in_turn(facts["running"], target.groups.get("workers", []))
         off = roles.switched_off(self.apps, facts["ours"])
         here = [
             role
@@ -278,18 +278,13 @@ class ProbedHost:
             "left_alone": self._left_alone,
             "undeclared": facts["undeclared"],
             "revokes": "rabbitmq" in {*facts["ours"]} - {*departed} and bool("rabbitmq" in here or departed),
-            "in_turn": in_turn and APPLICATION in here,
+            "in_turn": (in_turn and APPLICATION in here) or roles.restarts_workers(here, facts["running"]),
             "member": cluster_nodes.runs_cluster_node(
                 facts["listeners"], target.host, target.groups.get("brokers", [])
             ),
             "newer": upgrades,
             "hop": broker.broker_upgrade(facts, new_release) if selected and not unused else "",
         }
-
-    def _takes_turns(self, with_work: Collection[str]) -> bool:
-        """Whether the host's workers are replaced one by one, each after its tasks."""
-        running, hosts = self.facts["running"], self.target.groups.get("workers", [])
-        return no_longer_declared.in_turn(running, hosts) or roles.restarts_workers(with_work, running)
 
     def _roles_with_work(self, before: str, digest: str) -> set[str]:
         drifting = [str(entry["owner"]) for entry in self._drift]

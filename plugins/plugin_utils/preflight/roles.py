@@ -77,7 +77,7 @@ def restarts_workers(roles: Collection[str], running: Iterable[str]) -> bool:
 
 def roles_of_host(roles: Collection[str], groups: Collection[str], *, in_turn: bool) -> list[str]:
     """Return which of `roles` apply to a host in these groups, in the order in which they run. With
-    `in_turn`, when workers are replaced one after another, an application's roles run all together.
+    `in_turn`, when several hosts replace their workers, an application's roles run all together.
 
     Where programs are replaced `in_turn`, the role celery_app does that, for all of them.
     """
