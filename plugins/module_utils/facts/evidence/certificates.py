@@ -53,12 +53,17 @@ def served_certificate(end: Endpoint, trusted: str) -> ServedCertificate:
     """
     seen, context = partial(ServedCertificate, end.host, end.port), tls.context(trusted)
     try:
-        fields = _peer_certificate(end, context)
+        try:
+            fields = _peer_certificate(end, context)
+        except ssl.SSLCertVerificationError as error:
+            if error.verify_code not in OTHER_NAME:
+                raise
+            # This connection may show another problem, such as that the certificate has expired.
+            context.check_hostname = False
+            names = [value for _, value in _peer_certificate(end, context).get("subjectAltName", ())]
+            return seen(code=error.verify_code, error=error.verify_message, names=names)
     except ssl.SSLCertVerificationError as error:
-        context.check_hostname = False
-        fields = _peer_certificate(end, context) if error.verify_code in OTHER_NAME else {}
-        names = [value for _, value in fields.get("subjectAltName", ())]
-        return seen(code=error.verify_code, error=error.verify_message, names=names)
+        return seen(code=error.verify_code, error=error.verify_message)
     except OSError as error:
         return seen(code=-1, error=str(error.strerror or error))
     return seen(ssl.cert_time_to_seconds(fields["notBefore"]), ssl.cert_time_to_seconds(fields["notAfter"]))

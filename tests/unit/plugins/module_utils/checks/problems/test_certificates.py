@@ -68,6 +68,12 @@ def test_a_problem_is_named(tmp_path: Path, pair: Pair, host: str, check: str, s
     assert says in found.get(check, "")
 
 
+def test_a_certificate_for_another_name_that_has_expired_is_named_as_expired(tmp_path: Path) -> None:
+    with serving(leaf(-10, "db-2"), tmp_path) as port:
+        seen = evidence.served_certificate(Endpoint(OTHER_ADDRESS, port, "web1"), CA.certificate)
+    assert list(troubles(seen)) == ["ended"]
+
+
 def test_a_certificate_beside_another_key_is_found(tmp_path: Path) -> None:
     for name, pair in (("redis", leaf()), ("rabbitmq", leaf())):
         (tmp_path / f"{name}.crt").write_text(pair.certificate)
