@@ -36,7 +36,6 @@ class Play:
 @dataclass(frozen=True)
 class Task:
     name: str
-    role: str
 
 
 @dataclass(frozen=True)
@@ -115,7 +114,7 @@ def parse(line: str) -> Event | None:
         case "play":
             return Play(data["name"], data["in_turn"], is_inner=data["inner"], outcome=data["outcome"])
         case "task":
-            return Task(data["name"], data["role"])
+            return Task(data["name"])
         case "result":
             return result_of(data)
         case "logins":

@@ -27,7 +27,7 @@ short_description: Writes the events of a playbook as JSON lines
 description:
   - Writes a JSON object for each event to the file in E(RABBITRY_EVENTS), or nothing without that variable.
   - "Events: C(play) with name, in_turn for plays with C(serial), and the play's variables C(rabbitry_inner)
-    and C(rabbitry_outcome); C(task) with name and role; C(result) with host, task, status, seconds, msg,
+    and C(rabbitry_outcome); C(task) with name; C(result) with host, task, status, seconds, msg,
     hint, log, faults and notes; C(stats) with counts for each host, and with the answers that tasks have
     given to C(set_stats) as C(rabbitry_answers); C(logins) with those given as C(rabbitry_logins)."
   - With E(RABBITRY_PID), the process that has started the playbook, it ends the playbook when that
@@ -80,9 +80,8 @@ class CallbackModule(CallbackBase):
         self._write("play", name=play.get_name(), in_turn=bool(play.serial), inner=inner, outcome=outcome)
 
     def v2_playbook_on_task_start(self, task: Task, is_conditional: bool) -> None:
-        # In a role the whole name is `ROLE : NAME`.
-        name = task.name or task.action
-        self._write("task", name=name, role=task.get_name().removesuffix(name).removesuffix(" : "))
+        # In a role `get_name` would give `ROLE : NAME`.
+        self._write("task", name=task.name or task.action)
 
     v2_playbook_on_handler_task_start = v2_playbook_on_task_start
 

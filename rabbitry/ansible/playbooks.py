@@ -42,8 +42,6 @@ class Run:
     `answers` are what the playbook has found out for its command.
     """
 
-    playbook: str
-    seconds: float
     changed: tuple[Result, ...]
     log: Path
     notes: tuple[Fault, ...] = ()
@@ -144,7 +142,7 @@ def _play(
     started = time.time()
     results: list[Result] = []
     answers: dict[str, Any] = {}
-    began, has_logins, has_begun = time.monotonic(), not before, not before
+    has_logins = has_begun = not before
 
     def hear(event: Event) -> None:
         nonlocal has_logins, has_begun, is_here
@@ -192,7 +190,7 @@ def _play(
     if playbook == GUARD:
         log.unlink(missing_ok=True)
     changed = tuple(result for result in results if result.status == "changed")
-    return Run(playbook, time.monotonic() - began, changed, log, tuple(notes(results)), answers)
+    return Run(changed, log, tuple(notes(results)), answers)
 
 
 def _begins_change(result: Result) -> bool:

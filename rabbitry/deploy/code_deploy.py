@@ -239,7 +239,7 @@ class _Steps:
                 result = {"failed": True, "faults": [fault.as_dict() for fault in error.faults]}
             return result, time.monotonic() - began
 
-        self.progress.hear(events.Task(task, ""))
+        self.progress.hear(events.Task(task))
         answers = dict(zip((host.host.name for host in hosts), connect.at_once(hosts, attempt), strict=True))
         for host, (result, seconds) in answers.items():
             self._show_and_log(self._event(host, task, result, seconds))

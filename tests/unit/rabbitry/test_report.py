@@ -57,7 +57,7 @@ def test_phases_are_lines_with_times(capsys: Capture) -> None:
     with report.progress() as progress:
         for event in (
             Play("Broker"),
-            Task("Install", "rabbitmq"),
+            Task("Install"),
             result(),
             result("changed"),
             Play("Nobody"),
@@ -87,7 +87,7 @@ def test_an_interrupted_phase_says_so_and_the_clean_up_after_it_does_not(capsys,
 
 def test_a_failed_result_is_shown_as_it_comes(capsys: Capture) -> None:
     with report.progress() as progress:
-        for event in (Play("Broker"), Task("Install", ""), result("failed")):
+        for event in (Play("Broker"), Task("Install"), result("failed")):
             progress.hear(event)
     assert "failed        0.2 s  web1: Place files" in capsys.readouterr().err
 

@@ -20,7 +20,7 @@ def test_it_is_the_answer_of_the_playbook(monkeypatch: pytest.MonkeyPatch, tmp_p
     def run(playbook: str, *_: Any, only: str) -> playbooks.Run:
         (block, _) = load(f"playbooks/tasks/{playbook}.yml")
         assert "rabbitry_answers" in block["block"][-1]["ansible.builtin.set_stats"]["data"]
-        return playbooks.Run(playbook, 1.0, (), tmp_path, answers={"shop": ENTRIES, "blog": None})
+        return playbooks.Run((), tmp_path, answers={"shop": ENTRIES, "blog": None})
 
     monkeypatch.setattr(playbooks, "run", run)
     beats = {"shop": (), "blog": ("web2",)}

@@ -89,7 +89,7 @@ class Site:
                     **seen,
                 )
             )
-        return playbooks.Run(playbook, 0.0, (), Path("log"), (*notes, *self.notes))
+        return playbooks.Run((), Path("log"), (*notes, *self.notes))
 
     def ask(self, call: Any, names: Any) -> dict[str, Any]:
         if call.function == "celery_of":

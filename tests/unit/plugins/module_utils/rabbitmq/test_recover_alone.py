@@ -73,7 +73,7 @@ def runs(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 
     def run(playbook: str, environment: Environment, **more: Any) -> playbooks.Run:
         found.append(f"{playbook} {more['extra']['rabbitry_host']} {more['all_or_none']}")
-        return playbooks.Run(playbook, 0.0, (), Path("log"))
+        return playbooks.Run((), Path("log"))
 
     monkeypatch.setattr(playbooks, "run", run)
     return found

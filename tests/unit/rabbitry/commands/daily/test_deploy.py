@@ -52,7 +52,7 @@ def test_a_rollback_is_offered_only_if_there_is_an_earlier_release(
     environment, site, monkeypatch, capsys, before
 ):
     site.told = dict.fromkeys(site.told, told(use(NEW), before=before))
-    monkeypatch.setattr(playbooks, "run", lambda name, *_, **__: playbooks.Run(name, 0.0, (), Path(), (), {}))
+    monkeypatch.setattr(playbooks, "run", lambda name, *_, **__: playbooks.Run((), Path(), (), {}))
     deploy.deploy(environment)
     assert ("./inv rollback" in capsys.readouterr().out) == bool(before)
 

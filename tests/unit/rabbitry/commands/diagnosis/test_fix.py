@@ -35,7 +35,7 @@ class Site:
         self.runs.append(f"{playbook} check" if check else playbook)
         if self.fails:
             raise StackError("`x` is a link")
-        return playbooks.Run(playbook, 0.0, (), Path(), answers=document)
+        return playbooks.Run((), Path(), answers=document)
 
 
 @pytest.fixture

@@ -49,7 +49,7 @@ class Site:
         if playbook == self.breaks:
             is_export = self.why == NO_EXPORT.message
             raise StackError.of([NO_EXPORT if is_export else Fault(self.why, "./inv rebuild --leave")])
-        return playbooks.Run(playbook, 1.0, (), Path("log"), (Fault("the policy `x` did not come back"),))
+        return playbooks.Run((), Path("log"), (Fault("the policy `x` did not come back"),))
 
     @property
     def playbooks(self) -> list[str]:

@@ -48,7 +48,7 @@ class Site:
         self.ran.append(playbook)
         if playbook == "topology" and topology_applies([self.answer], extra["rabbitry_in_use"]):
             self.ran.append("applied")
-        return Run(playbook, 1.0, (), Path("log"), answers={"web1": self.answer})
+        return Run((), Path("log"), answers={"web1": self.answer})
 
 
 def run(monkeypatch: pytest.MonkeyPatch, site: Site, **options: bool) -> int:

@@ -40,7 +40,7 @@ class Hosts:
         self.destroyed |= not check
         to = "" if options["extra"]["rabbitry_delete_data"] else "/kept" if check else "/kept/today"
         host = {**self.host, "data": [{"name": DATA, "files": 1, "bytes": 8192, "to": to}]}
-        return playbooks.Run(playbook, 0.0, (), Path(), answers={"schema": 1, "hosts": [host]})
+        return playbooks.Run((), Path(), answers={"schema": 1, "hosts": [host]})
 
 
 @pytest.fixture

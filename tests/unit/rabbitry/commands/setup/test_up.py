@@ -102,7 +102,7 @@ def test_each_warning_is_printed_once_also_if_the_test_tasks_fail(local, monkeyp
 
     def run(playbook, _, *, listen, **__):
         listen(Result("web1", "Check", "ok", 0, "", "", (), (), (of_host,)))
-        return up.playbooks.Run(playbook, 0, (), Path("site.log"), (of_host,))
+        return up.playbooks.Run((), Path("site.log"), (of_host,))
 
     def prove(*_, **__):
         if fails:
