@@ -79,27 +79,27 @@ def read_link(folder: Path) -> Link | None:
         return None
 
 
-def link_around(start: Path | None = None) -> Link | None:
-    """Find the project that contains `start`, by default the current folder, and return its link to its
-    stack. None if there is no project, or if a team's folder is nearer.
+def link_around() -> Link | None:
+    """Find the project that contains the current folder, and return its link to its stack. None if there is
+    no project, or if a team's folder is nearer.
     """
-    return next(filter(None, map(read_link, _below_team(start))), None)
+    return next(filter(None, map(read_link, _below_team())), None)
 
 
-def project_around(start: Path | None = None) -> Path | None:
-    """The folder of the project that contains `start`, by default the current folder, whether or not it has a
-    stack on this machine. None outside of a project, if a team's folder is nearer, and for a checkout.
+def project_around() -> Path | None:
+    """The folder of the project that contains the current folder, whether or not it has a stack on this
+    machine. None outside of a project, if a team's folder is nearer, and for a checkout.
     """
-    folders = _below_team(start) if IS_INSTALLED else []
+    folders = _below_team() if IS_INSTALLED else []
     return next((folder for folder in folders if os.path.isdir(folder / OWN)), None)  # noqa: PTH112 - never raises
 
 
-def _below_team(start: Path | None) -> list[Path]:
-    """The folder `start` and those above it, up to and without a team's folder."""
+def _below_team() -> list[Path]:
+    """The current folder and those above it, up to and without a team's folder."""
     folders = []
     # The current directory may be deleted, or closed to this user.
     with contextlib.suppress(OSError):
-        here = (start or Path.cwd()).absolute()
+        here = Path.cwd()
         for path in (here, *here.parents):
             if (path / MARK).is_file():
                 break
@@ -107,12 +107,12 @@ def _below_team(start: Path | None) -> list[Path]:
     return folders
 
 
-def team_folder(start: Path | None = None) -> Path:
+def team_folder() -> Path:
     """The folder with inventory and state: the checkout, or that of the nearest team or project upwards."""
     if not IS_INSTALLED:
         return HERE
-    here = (start or Path.cwd()).absolute()
-    if (link := link_around(here)) and (link.root / "inventory").is_dir():
+    here = Path.cwd()
+    if (link := link_around()) and (link.root / "inventory").is_dir():
         return link.root
     return next((path for path in (here, *here.parents) if (path / MARK).is_file()), here)
 

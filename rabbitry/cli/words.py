@@ -39,19 +39,19 @@ def without_comment(typed: Sequence[str], commands: Collection) -> list[str]:
     return words
 
 
-def with_option_names(argv: Iterable[str], commands: Collection | None = None) -> list[str]:
+def with_option_names(argv: Iterable[str], commands: Collection) -> list[str]:
     """Rewrite a command's positional words as one option, since Invoke has none: `logs x` becomes `logs
     --service=x`.
 
-    `commands` say which of their options have a value; without them none has.
+    `commands` say which of their options have a value.
     """
     whole = list(argv)
     # What follows `--` is a program of the user's.
     end = whole.index("--") if "--" in whole else len(whole)
     words, rest = whole[:end], whole[end:]
-    if not words or (commands and words[0] not in commands.task_names):
+    if not words or words[0] not in commands.task_names:
         return whole
-    valued = value_options(commands[words[0]]) if commands else {}
+    valued = value_options(commands[words[0]])
     words = _with_bare_help(words, valued)
     if not (option := declared(words[0]).word):
         return words + rest
