@@ -18,7 +18,7 @@ import time
 from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import NoReturn
+from typing import IO, Any, NoReturn
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host.programs import find, search_path
 
@@ -134,19 +134,7 @@ def start(
 
     It has no terminal, so Ctrl-C does not reach it. It inherits the descriptors `keep`.
     """
-    try:
-        return subprocess.Popen(
-            argv,
-            cwd=folder,
-            env=environment,
-            stdin=subprocess.PIPE,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.STDOUT,
-            pass_fds=keep,
-            start_new_session=True,
-        )
-    except OSError as error:
-        raise _missing(argv, error) from error
+    return _piped(argv, cwd=folder, env=environment, pass_fds=keep, start_new_session=True)
 
 
 def replace_process(argv: Sequence[str]) -> NoReturn:
@@ -214,17 +202,7 @@ def side_by_side(
     with contextlib.ExitStack() as stack, selectors.DefaultSelector() as outputs:
         unfinished = dict.fromkeys(commands, b"")
         for name, (argv, stdin) in commands.items():
-            try:
-                process = subprocess.Popen(
-                    argv,
-                    env=inherited(),
-                    stdin=subprocess.PIPE,
-                    stdout=subprocess.PIPE,
-                    stderr=subprocess.STDOUT,
-                )
-            except OSError as error:
-                raise _missing(argv, error) from error
-            stack.enter_context(process)
+            process = stack.enter_context(_piped(argv, env=inherited()))
             stack.callback(_terminate, process)
             _send(process, stdin)
             assert process.stdout is not None
@@ -263,25 +241,18 @@ def background(argv: Sequence[str], *, ready: str, seconds: float, stdin: str = 
     StackError, with its standard error, when it ends before that or needs more than `seconds`. The block
     can talk to the program, which has as long for each answer and reads `stdin` first.
     """
-    with tempfile.TemporaryFile() as errors:
+    with tempfile.TemporaryFile() as errors, _piped(argv, env=inherited(), stderr=errors) as process:
         try:
-            process = subprocess.Popen(
-                argv, env=inherited(), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors
-            )
-        except OSError as error:
-            raise _missing(argv, error) from error
-        with process:
-            try:
-                _send(process, stdin)
-                if not _prints(process, ready.encode(), time.monotonic() + seconds):
-                    process.terminate()
-                    process.wait()
-                    errors.seek(0)
-                    lines = errors.read().decode(errors="replace").splitlines()
-                    raise StackError(f"`{argv[0]}` gave no answer within {seconds:g} s", "", lines)
-                yield lambda line: _answer(process, line, seconds)
-            finally:
-                _terminate(process)
+            _send(process, stdin)
+            if not _prints(process, ready.encode(), time.monotonic() + seconds):
+                process.terminate()
+                process.wait()
+                errors.seek(0)
+                lines = errors.read().decode(errors="replace").splitlines()
+                raise StackError(f"`{argv[0]}` gave no answer within {seconds:g} s", "", lines)
+            yield lambda line: _answer(process, line, seconds)
+        finally:
+            _terminate(process)
 
 
 def _send(process: subprocess.Popen[bytes], text: str) -> None:
@@ -312,6 +283,16 @@ def _prints(process: subprocess.Popen[bytes], line: bytes, deadline: float) -> b
         if not chunk:
             break
     return False
+
+
+def _piped(
+    argv: Sequence[str], stderr: int | IO[bytes] = subprocess.STDOUT, **options: Any
+) -> subprocess.Popen[bytes]:
+    """Start a program with pipes for its input and its output; StackError if it cannot be started."""
+    try:
+        return subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=stderr, **options)
+    except OSError as error:
+        raise _missing(argv, error) from error
 
 
 def _missing(argv: Sequence[str], error: OSError) -> StackError:
