@@ -222,12 +222,6 @@ def _asking(question: str) -> Iterator[None]:
         tell("")
 
 
-def changes(results: Iterable[Result]) -> None:
-    """Print the changes that a run in check mode found, host by host."""
-    for result in results:
-        line(f"  {result.host}: {result.task}")
-
-
 class Progress:
     """Prints the phases of a run: plays from the events that `hear` gets, and other steps by `step`."""
 

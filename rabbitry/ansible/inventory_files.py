@@ -21,7 +21,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.variable_files import from_here
 
 LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-ENCRYPTED = b"$ANSIBLE_VAULT"
 # To parse a file takes a hundred times its size in memory, and a second or more for each megabyte.
 MOST_MEGABYTES = 10
 # The heading of a group in an INI inventory.
@@ -101,7 +100,7 @@ def faults_in(path: Path) -> list[Fault]:
     if fault := _too_large(path):
         return [fault]
     content, quoted = path.read_bytes(), shlex.quote(str(path))
-    if content.startswith(ENCRYPTED):
+    if content.startswith(user_files.VAULT):
         return []
     text = as_text(content)
     is_ini = path.suffix not in (".yml", ".yaml", ".json") and SECTION.search(text)
@@ -193,9 +192,8 @@ def _likely_mistakes(path: Path, node: yaml.Node, ours: bool = False) -> Iterato
         for each in node.value:
             yield from _likely_mistakes(path, each, ours)
     elif ours and isinstance(node, yaml.ScalarNode) and not node.style:
-        for character in [end for end in (node.value[:1], node.value[-1:]) if end and end in BLANKS + QUOTES][
-            :1
-        ]:
+        ends = node.value[:1] + node.value[-1:]
+        if character := next((end for end in ends if end in BLANKS + QUOTES), ""):
             kind = "space" if character in BLANKS else "quote"
             yield _fault(
                 path, line, column, f"{_character_name(character)} is part of the text, not a {kind} for YAML"

@@ -38,7 +38,7 @@ class AccessReport:
 
     @property
     def entered(self) -> list[str]:
-        return [name for name, host in self.hosts.items() if host.state == "entered"]
+        return self.in_state("entered")
 
     @property
     def faults(self) -> dict[str, Fault]:

@@ -20,8 +20,6 @@ from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import COMPOSE, Stack
 from rabbitry.stack.traits import Invocation
 
-PLAYBOOK_FILE = playbooks.GUARD
-
 
 def check(environment: Environment, command: Invocation) -> None:
     """Raise StackError before `command` runs if it would reach the stack of another environment, or needs a
@@ -54,7 +52,7 @@ def check(environment: Environment, command: Invocation) -> None:
     elif not all(
         connection.is_known_as_own(answer) for connection, answer in zip(connections, answers, strict=True)
     ):
-        playbooks.run(PLAYBOOK_FILE, environment, all_or_none=False)
+        playbooks.run(playbooks.GUARD, environment, all_or_none=False)
 
 
 def _refuse_projects_of_another_folder(environment: Environment) -> None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import getpass
 import os
-import pwd
 import shlex
 from collections.abc import Iterator
 from pathlib import Path
@@ -53,11 +52,9 @@ def _is_foreign(path: Path) -> bool:
 
 
 def _error(path: Path, root: Path) -> StackError:
-    uid = path.lstat().st_uid
-    try:
-        owner = pwd.getpwuid(uid).pw_name
-    except KeyError:
-        owner = str(uid)
+    from ansible_collections.rabbitry.stack.plugins.module_utils.host.accounts import name_of_id
+
+    owner = name_of_id("user", path.lstat().st_uid)
     folders = [root / name for name in GENERATED if (root / name).exists()]
     # `sudo ./inv` makes it in a fresh clone.
     folders += [venv for venv in [root / ".venv"] if os.path.lexists(venv) and _is_foreign(venv)]

@@ -251,7 +251,8 @@ def _show_what_would_change(
     with report.progress(verbose) as progress:
         run = playbooks.run("site", environment, check=True, extra=extra, listen=progress.hear)
         report.line(f"{len(run.changed)} changes would be made; the differences: {run.log}")
-        report.changes(run.changed)
+        for result in run.changed:
+            report.line(f"  {result.host}: {result.task}")
         if extra.get("rabbitry_upgrade"):
             addresses.show_package_moves(run.answers)
         report.warnings(run.notes)

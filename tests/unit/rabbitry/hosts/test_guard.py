@@ -77,12 +77,12 @@ def test_a_host_that_only_tells_root_is_asked_by_ansible_if_the_model_is_old(hos
     hosts.answers = {"sh": "unreadable\n"}
     assert hosts.checked() == []
     os.utime(hosts.environment.stack, (0, 0))
-    assert hosts.checked() == [guard.PLAYBOOK_FILE]
+    assert hosts.checked() == [playbooks.GUARD]
 
 
 def test_containers_that_this_folder_has_not_started_are_checked_by_ansible(hosts: Hosts) -> None:
     hosts.describe(runs_on="compose")
     hosts.answers = {"sh": OTHER}  # the machine's own stack is no concern of containers
-    assert hosts.checked() == [guard.PLAYBOOK_FILE]
+    assert hosts.checked() == [playbooks.GUARD]
     hosts.environment.in_use.touch()
     assert hosts.checked() == []

@@ -16,7 +16,6 @@ import pytest
 from rabbitry.ansible import logins, playbooks, run_log
 from rabbitry.ansible.current_model import current
 from rabbitry.errors import StackError
-from rabbitry.hosts import guard
 from rabbitry.stack import at_work
 from rabbitry.stack.environment import ROOT, Environment
 from tests.unit.shared.playbooks.small_checkout import PLAYBOOK, environment, no_password
@@ -68,7 +67,7 @@ def deploying(stack: Environment):
 def test_what_only_reads_runs_beside_a_change_and_beside_itself(stack: Environment) -> None:
     with run_log.new(stack, "site"), ThreadPoolExecutor() as pool:
         runs = [pool.submit(logins.read, stack) for _ in range(2)]
-        runs.append(pool.submit(playbooks.run, guard.PLAYBOOK_FILE, stack))
+        runs.append(pool.submit(playbooks.run, playbooks.GUARD, stack))
         runs.append(pool.submit(playbooks.run, "site", stack, check=True))
         assert all(one.result() for one in runs)
 
