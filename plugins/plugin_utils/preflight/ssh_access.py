@@ -122,6 +122,14 @@ def login_fault(access: HostAccess, text: str) -> Fault:
         changed = "has changed" in text or "HAS CHANGED" in text
         what = "has changed" if changed else "is not known here"
         return Fault(f"the ssh key of host {host} {what}", enter)
+    if made := re.search(r'Failed to create temporary directory.*?mkdir -p "` echo (\S+) `', text, re.S):
+        folder = made[1]
+        hint = access.shell("ls", "-ld", folder)
+        if folder in ("/tmp", "/var/tmp"):
+            hint = (
+                access.shell(method, "chmod", "1777", folder, terminal=True) + "   # unless its disk is full"
+            )
+        return Fault(f"{who} cannot create a directory in `{folder}` on host {host}", hint)
     if "Permission denied" in text:
         copy = shlex.join(["ssh-copy-id", *access.ssh[1:]]) if access.ssh else enter
         return Fault(f"host {host} accepts none of your ssh keys for {who}: {said}", copy)

@@ -78,6 +78,15 @@ def test_the_command_goes_where_ansible_goes(options: dict[str, object], command
             "sudo on web1 asks for a password as sudo-rs does, and Ansible does not understand it",
             "write `ansible_become_exe` for web1",
         ),
+        *(
+            (
+                f'Failed to create temporary directory. Failed command was: ( mkdir -p "` echo {folder} `"&&',
+                "refused",
+                f"`me` cannot create a directory in `{folder}` on host web1",
+                f"{command} {folder}",
+            )
+            for folder, command in (("/tmp", "sudo chmod 1777"), ("/srv/work", "ls -ld"))
+        ),
         ("sh: 1: sudo: not found\n", "refused", "host web1 has no `sudo`", "apt-get install sudo"),
         (
             VIA + "ssh: connect to host web1 port 22: Connection refused",
