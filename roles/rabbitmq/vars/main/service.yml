@@ -40,7 +40,7 @@ __rabbitmq_service:
         group: root
       # The package gives this one to its user, so that rabbitmq-plugins can write it.
       - path: "{{ __rabbitmq_plugins_file }}"
-        template: etc/rabbitmq/enabled_plugins.j2
+        content: "[{{ rabbitmq_plugins | unique | sort | join(',') }}].\n"
         mode: "0644"
         user: "{{ __rabbitmq_user }}"
         group: "{{ __rabbitmq_group }}"
@@ -69,7 +69,7 @@ __rabbitmq_service:
     secret_files:
       # A new node loads it at its first boot. A node that refuses the administrator gets it by a command.
       - path: "{{ __rabbitmq_definitions_file }}"
-        template: etc/rabbitmq/definitions.json.j2
+        content: "{{ __rabbitmq_definitions | rabbitry.stack.definitions_document | to_nice_json(indent=1) }}\n"
         mode: "0640"
         user: root
         group: "{{ __rabbitmq_group }}"
