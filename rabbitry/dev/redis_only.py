@@ -8,7 +8,6 @@ from pathlib import Path
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.host import files
 
-from rabbitry.detect import own_settings
 from rabbitry.stack import user_files
 from rabbitry.stack.environment import Environment
 from rabbitry.stack.model import Stack
@@ -28,7 +27,12 @@ def is_on(environment: Environment) -> bool:
 
 def is_wanted(environment: Environment) -> bool:
     """Whether the settings of the command's project choose the broker themselves."""
-    return environment.settings is not None and "stack_broker" in own_settings.stated(environment.settings)
+    if environment.settings is None:
+        return False
+    # Every `up` imports this file, and only a project needs the code that examines projects.
+    from rabbitry.detect import own_settings
+
+    return "stack_broker" in own_settings.stated(environment.settings)
 
 
 @contextmanager

@@ -1,4 +1,7 @@
-"""Takes the hosts back to an earlier release, with the stack fitted to it and without hosts that die."""
+"""Takes the hosts back to an earlier release, with the stack fitted to it and without hosts that die.
+
+What only going back needs is imported where it is used, since every `up` and `deploy` imports this file.
+"""
 
 from __future__ import annotations
 
@@ -10,11 +13,6 @@ from typing import cast
 from ansible_collections.rabbitry.stack.plugins.module_utils.messages.phrases import some
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import Call
 from ansible_collections.rabbitry.stack.plugins.module_utils.virtualenv.earlier_celery import EarlierCelery
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack.celery_versions import (
-    WITH_QUORUM,
-    has_celery_before,
-)
 
 from rabbitry import report
 from rabbitry.ansible import playbooks
@@ -65,6 +63,8 @@ class WayBack:
                     raise
 
     def _refuse_old_celery(self, pairs: Mapping[str, Release]) -> None:
+        from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import celery_versions
+
         faults = []
         for pair in {tuple(pair.values()): pair for pair in pairs.values()}.values():
             asked = Call(
@@ -74,7 +74,10 @@ class WayBack:
             old = {
                 host: found["version"]
                 for host, found in cast("Mapping[str, EarlierCelery]", answers).items()
-                if found["has_quorum"] and has_celery_before({"celery": found["version"]}, WITH_QUORUM)
+                if found["has_quorum"]
+                and celery_versions.has_celery_before(
+                    {"celery": found["version"]}, celery_versions.WITH_QUORUM
+                )
             }
             if old:
                 message = (
@@ -90,6 +93,8 @@ class WayBack:
         """Adapt the stack to the application's settings in the earlier release `pair` on `host`, if they
         differ from the current ones; returns whether they differ.
         """
+        from ansible_collections.rabbitry.stack.plugins.plugin_utils.stack import application_facts
+
         app = self.stack.app
         known = application_facts.read(str(self.environment.state)).get(app.name, {}).get("report")
         asked = Call("releases.history", "report_of", {"home": app.home, "release": pair["release"]})

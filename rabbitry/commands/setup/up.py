@@ -18,9 +18,7 @@ from rabbitry.connections import connect
 from rabbitry.controller import own_shell
 from rabbitry.deploy.attempt import Attempt, forget_calls_for_deploy
 from rabbitry.dev import redis_only, servers
-from rabbitry.dev.pause_services import refuse_other_hosts
 from rabbitry.dev_shared import dev_lock
-from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Event, unprinted
 from rabbitry.hosts import releases, unchanged
@@ -78,6 +76,8 @@ def up(
     servers_only = servers_only or _falls_back_to_servers(environment)
     mounts_code = watch and abilities.can(environment, "mounted code") and not servers_only
     if watch and not mounts_code:
+        from rabbitry.dev.pause_services import refuse_other_hosts
+
         refuse_other_hosts(environment)
     if upgrade:
         abilities.require(environment, "package upgrades")
@@ -157,7 +157,10 @@ def _set_up_stack(
         else:
             run = _change_hosts(attempt, extra, progress, record_start)
         stack = membership.own_part(environment)
-        unprinted.add(application_warnings.warnings(environment, stack) if run else [])
+        if run:
+            from rabbitry.doctor import application_warnings
+
+            unprinted.add(application_warnings.warnings(environment, stack))
         attempt.send_test_tasks(stack, progress)
     # The hosts are as declared now, and `status` reports a program by itself: so no failed `up` is recorded.
     with report.progress(verbose) as progress:

@@ -13,6 +13,7 @@ import pytest
 from rabbitry.cli.command import warnings_before_failure
 from rabbitry.commands.setup import addresses, up
 from rabbitry.deploy import attempt
+from rabbitry.doctor import application_warnings
 from rabbitry.errors import Fault, StackError
 from rabbitry.events import Result
 from rabbitry.smoke import proof
@@ -112,7 +113,7 @@ def test_each_warning_is_printed_once_also_if_the_test_tasks_fail(local, monkeyp
     monkeypatch.setattr(up.playbooks, "run", run)
     monkeypatch.setattr(attempt, "prove", prove)
     monkeypatch.setattr(up.membership, "own_part", lambda _: stack())
-    monkeypatch.setattr(up.application_warnings, "warnings", lambda *_: [of_application])
+    monkeypatch.setattr(application_warnings, "warnings", lambda *_: [of_application])
     with pytest.raises(StackError, match="no answer") if fails else nullcontext(), warnings_before_failure():
         up.up_without_code(local)
     said = capsys.readouterr().err
