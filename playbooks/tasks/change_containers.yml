@@ -30,12 +30,10 @@
     file: "{{ rabbitry_plan.containers.compose_file }}"
     env_file: "{{ rabbitry_plan.containers.directory }}/.env"
     project: "{{ wiring_project }}"
+  register: containers_started
 
 - name: Take back the access that is no longer declared
-  ansible.builtin.include_role:
-    name: rabbitry.stack.rabbitmq
-    tasks_from: revoke_access
-    rolespec_validate: false
+  ansible.builtin.import_tasks: revoke_access.yml
 
 # This removes the former password, which no service uses any more.
 - name: Apply the settings of Redis

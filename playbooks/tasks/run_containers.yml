@@ -11,7 +11,6 @@
     - name: Update the containers
       ansible.builtin.import_tasks: change_containers.yml
   always:
-    # Once all containers have started, no files are saved any more, and this does nothing.
     - name: Restore the saved files
       rabbitry.stack.containers:
         file: "{{ rabbitry_plan.containers.compose_file }}"
@@ -19,3 +18,4 @@
         env_copy: "{{ rabbitry_plan.containers.dotenv }}"
         project: "{{ wiring_project }}"
         state: earlier
+      when: containers_started is undefined or containers_started is failed
