@@ -51,10 +51,8 @@ def main(arguments: Sequence[str]) -> int:
 
 def with_users(size: int) -> dict[str, object]:
     """The variables for that many further users, each with a virtual host of its own."""
-    names, rights = (
-        [f"team{number}" for number in range(size)],
-        {"configure": ".*", "write": ".*", "read": ".*"},
-    )
+    names = [f"team{number}" for number in range(size)]
+    rights = {"configure": ".*", "write": ".*", "read": ".*"}
     return {
         "stack_vhosts": [{"name": name} for name in names],
         "stack_users": [{"name": name, "permissions": [{"vhost": name, **rights}]} for name in names],
@@ -90,7 +88,7 @@ class InContainers:
     size: int = 0
 
     def declare(self, size: int) -> None:
-        self.size, path = size, self.stack.inventory.parent / "group_vars" / self.stack.inventory.name
+        self.size, path = size, self.stack.variables
         path.write_text(json.dumps(yaml.safe_load(path.read_text()) | with_users(size)))
 
     def seconds(self, job: str) -> float:

@@ -62,7 +62,7 @@ def test_all_missing_variables_are_named(kiosk: Contained) -> None:
 
 
 def test_tasks_have_the_python_the_built_files_and_a_folder_for_uploads(kiosk: Contained) -> None:
-    path = kiosk.inventory.parent / "group_vars" / kiosk.inventory.name
+    path = kiosk.variables
     path.write_text(yaml.safe_dump(yaml.safe_load(path.read_text()) | KIOSK))
     kiosk.inv("up", "--on", "compose", seconds=UP)
     version, stored, theme = receipt(kiosk, "one")

@@ -52,7 +52,7 @@ def cluster(stack: Contained) -> Contained:
 
 def decide(stack: Contained, nodes: int) -> None:
     """Change the number of brokers in an environment's decisions."""
-    path = stack.inventory.parent / f"group_vars/{stack.inventory.stem}.yml"
+    path = stack.variables
     kept = [line for line in path.read_text().splitlines() if not line.startswith("stack_broker_nodes")]
     path.write_text("\n".join([*kept, f"stack_broker_nodes: {nodes}", ""]))
 

@@ -142,10 +142,7 @@ def test_down_waits_for_the_task_that_runs_and_up_finds_the_data(stack: Containe
 @pytest.mark.long
 def test_up_ships_a_changed_task(stack: Contained, tmp_path: Path) -> None:
     source = shutil.copytree(ROOT / "roles/celery_app/files/sample", tmp_path / "sample")
-    tasks, decisions = (
-        source / "sample/tasks.py",
-        stack.inventory.parent / "group_vars" / stack.inventory.name,
-    )
+    tasks, decisions = source / "sample/tasks.py", stack.variables
     tasks.write_text(tasks.read_text().replace("x + y", "x * y"))
     decisions.write_text(
         yaml.safe_dump(

@@ -90,7 +90,7 @@ def test_what_was_changed_in_the_broker_is_found_and_declared_again(running: Con
 def test_a_container_that_worked_runs_again_after_a_mistake(
     running: Contained, service: str, mistake: dict[str, object]
 ) -> None:
-    decisions = running.inventory.parent / "group_vars" / running.inventory.name
+    decisions = running.variables
     right = decisions.read_text()
     decisions.write_text(right + yaml.safe_dump(mistake))
     said = running.inv("up", seconds=UP, check=False)
@@ -104,7 +104,7 @@ def test_a_container_that_worked_runs_again_after_a_mistake(
 
 
 def test_a_worker_is_replaced_during_a_long_task_and_the_new_one_takes_tasks(running: Contained) -> None:
-    decisions = running.inventory.parent / "group_vars" / running.inventory.name
+    decisions = running.variables
     right = decisions.read_text()
     pools.reset()
     post = ProbeTasks(running.clients())

@@ -83,7 +83,7 @@ def test_there_are_no_releases_to_choose_from(shop: Contained, verb: str) -> Non
 
 
 def test_what_is_only_on_a_host_is_refused_before_anything_changes(shop: Contained) -> None:
-    path = shop.inventory.parent / f"group_vars/{shop.inventory.stem}.yml"
+    path = shop.variables
     kept = path.read_text(encoding="utf-8")
     before = {name: one["Id"] for name, one in shop.containers().items()}
     path.write_text(f"{kept}stack_app_venv: /srv/venv\nstack_app_python: /opt/python\n", encoding="utf-8")

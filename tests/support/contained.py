@@ -70,6 +70,11 @@ class Contained:
         return find(inventory=str(self.inventory))
 
     @property
+    def variables(self) -> Path:
+        """The file with the environment's variables."""
+        return self.inventory.parent / "group_vars" / self.inventory.name
+
+    @property
     def project(self) -> str:
         return f"rabbitry-{self.environment.name}"
 
