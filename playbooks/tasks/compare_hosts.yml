@@ -2,7 +2,7 @@
 - name: Compare the hosts
   rabbitry.stack.together:
     hosts: "{{ ansible_play_hosts }}"
-    rebuilds: "{{ rabbitry_rebuilds | default(false) }}"
+    rebuilds: "{{ rabbitry_rebuilds | default(false) | bool }}"
   run_once: true
   when: ansible_play_hosts | length > 1
 

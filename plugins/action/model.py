@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.arguments.model import ARGUMENTS
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.plan.gather import planned, resolver_of
 from .from_disk import Action
@@ -20,6 +19,6 @@ class ActionModule(Action):
         certificates that the plan needs.
         """
         result: dict[str, Any] = super().run(tmp, task_vars)
-        _, arguments = self.validate_argument_spec(ARGUMENTS)
-        found = planned(resolver_of(self._templar, task_vars or {}), makes_keys=arguments["makes_keys"])
+        makes_keys = self._task.args.get("makes_keys", False)
+        found = planned(resolver_of(self._templar, task_vars or {}), makes_keys=makes_keys)
         return {**result, **refusal(found.problems)} if found.problems else {**result, "changed": False}

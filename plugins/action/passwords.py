@@ -12,7 +12,8 @@ from .from_disk import ModuleRunner
 
 class ActionModule(ModuleRunner):
     """Copies a stack's passwords from its hosts to a checkout that lacks them. A first call reads `file` on
-    the host, if `directory` lacks a password or `every` is set.
+    the host, if `directory` lacks a password or `every` is set; `labels` are the entries of `stack_apps`
+    whose numbers are needed. Run the action `guard` before, and this call with `no_log`.
 
     In a second call `found` names the registered variable with these results. Then the passwords are written
     to `directory`, which is on the controller and so does not count as a change of a host.

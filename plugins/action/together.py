@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ..module_utils.arguments.together import ARGUMENTS
 from ..plugin_utils.fault import refusal
 from ..plugin_utils.preflight import between_hosts, replacement
 from .from_disk import Action
@@ -20,8 +19,7 @@ class ActionModule(Action):
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
         """Compare the hosts' clocks and the brokers' releases by the facts that `preflight` has collected."""
         result: dict[str, Any] = super().run(tmp, task_vars)
-        given = task_vars or {}
-        _, arguments = self.validate_argument_spec(ARGUMENTS)
+        given, arguments = task_vars or {}, self._task.args
         facts = {name: given["hostvars"][name]["ansible_facts"]["rabbitry"] for name in arguments["hosts"]}
         # An interrupted upgrade leaves different releases, so compare those that the brokers will have.
         planned = {name: host_facts["hop"].rpartition(" -> ")[2] for name, host_facts in facts.items()}

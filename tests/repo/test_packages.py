@@ -155,8 +155,10 @@ def test_the_collection_has_what_galaxy_asks_for(found: Path) -> None:
     assert json.loads((found / "MANIFEST.json").read_text())["collection_info"]["repository"]
     for role in (found / "roles").iterdir():
         assert yaml.safe_load((role / "meta/main.yml").read_text())["galaxy_info"]["description"], role.name
-    # Ansible takes the documentation of an action from the module of that name; no task names `from_disk`.
-    assert names(found / "plugins/action") - names(found / "plugins/modules") == {"from_disk.py"}
+    # Ansible takes the documentation of an action from the module of that name. Users read the roles' tasks.
+    tasks = "".join(path.read_text() for path in found.glob("roles/*/tasks/*.yml"))
+    undocumented = names(found / "plugins/action") - names(found / "plugins/modules")
+    assert [name for name in undocumented if f"rabbitry.stack.{name.removesuffix('.py')}:" in tasks] == []
 
 
 @pytest.fixture
