@@ -1,4 +1,4 @@
-"""The command `molecule`: runs the roles' Molecule scenarios and prints the seconds of each step."""
+"""The command `molecule`: runs the roles' Molecule scenarios, and names the step that fails."""
 
 from __future__ import annotations
 
@@ -6,8 +6,7 @@ import os
 import re
 import shlex
 import sys
-import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -18,18 +17,7 @@ from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
 from rabbitry.stack.environment import ROOT
 
-# {Molecule's name of a step: its name in the table}. `recheck` is check mode on the converged host.
-STEPS = {
-    "create": "create",
-    "prepare": "prepare",
-    "check": "check",
-    "converge": "converge",
-    "idempotence": "again",
-    "side_effect": "recheck",
-    "verify": "verify",
-    "destroy": "destroy",
-}
-LINE = re.compile(r"^(?:INFO|WARNING|ERROR|CRITICAL)\s+\[\S+ > (\w+)\] (Execut\w+)(?:: (.*))?$")
+STEP = re.compile(r"^[A-Z]+\s+\[\S+ > (\w+)\] (.*)")
 # A scenario that takes longer hangs.
 TIMEOUT = 1200
 MOST_LINES = 40
@@ -40,38 +28,23 @@ Tell = Callable[[str], None]
 
 @dataclass
 class Outcome:
-    """The result of one run: the seconds of each step, the step that `failed` or "", and the log's lines.
-
-    It reads them in Molecule's output, and tells each step when it ends.
-    """
+    """The result of one run: the first step that has `failed` or "", and Molecule's output until then."""
 
     run: Run
     log: Path
-    tell: Tell = lambda text: None
-    steps: dict[str, float] = field(default_factory=dict)
     failed: str = ""
+    running: str = ""
     lines: list[str] = field(default_factory=list)
-    step: str = ""
-    """The step that runs, which began at `began`."""
-    began: float = 0.0
-
-    @property
-    def verdict(self) -> str:
-        """The result in a few words, for the table."""
-        if not self.failed:
-            return "kept"
-        return f"{self.failed} failed" + (", allowed" if self.run.may_fail else "")
-
-    @property
-    def is_bad(self) -> bool:
-        return bool(self.failed) and not self.run.may_fail
 
     @property
     def row(self) -> list[str]:
         """A row of the table."""
-        seconds = [f"{self.steps[name]:.1f}" if name in self.steps else "-" for name in STEPS.values()]
-        names = [f"{self.run.role}/{self.run.scenario}", self.run.platform]
-        return [*names, *seconds, f"{sum(self.steps.values()):.0f}", self.verdict]
+        failure = f"{self.failed} failed" + (", allowed" if self.run.may_fail else "")
+        return [
+            f"{self.run.role}/{self.run.scenario}",
+            self.run.platform,
+            failure if self.failed else "passed",
+        ]
 
     @property
     def fault(self) -> Fault:
@@ -79,36 +52,24 @@ class Outcome:
         hint = f"{self.run.command}; less {self.log}"
         return Fault(f"{self.run}: the step `{self.failed}` failed", hint, tuple(self.lines[-MOST_LINES:]))
 
-    def hear(self, line: str) -> None:
+    def hear(self, line: str, tell: Tell) -> None:
+        """Take a line of Molecule's output, and tell the end of each step until one has failed."""
+        if self.failed:
+            return
         self.lines.append(line)
-        match = LINE.match(line)
-        if match is None or match[1] not in STEPS:
-            # Molecule counts a scenario without tests as successful, but here it must fail.
-            if line.endswith("no tests found."):
-                self.failed = "verify"
-            return
-        if match[2] == "Executing":
-            self.step, self.began = STEPS[match[1]], time.monotonic()
-            return
-        seconds = time.monotonic() - self.began
-        # The first `destroy` removes the host of an earlier run, so the last one overwrites its seconds.
-        self.steps[self.step] = seconds
-        succeeded = match[3] in ("Successful", None) or (self.step == "destroy" and "kip" in match[3])
-        if not succeeded:
-            self.failed = self.failed or self.step
-        self.tell(f"  {'+' if succeeded else 'x'} {self.step:<10} {seconds:6.1f} s")
+        step, text = found.groups() if (found := STEP.match(line)) else ("", "")
+        if text == "Executing":
+            self.failed, self.running = self.running, step
+        # Molecule counts a scenario without tests as successful, but here it must fail.
+        elif line.endswith("no tests found."):
+            self.failed = "verify"
+        elif text == "Executed: Successful" or (step == "destroy" and text.startswith("Skipping")):
+            self.running = ""
+            tell(f"  + {step}")
 
     def end(self, code: int) -> None:
-        """Settle which step has failed, once Molecule has exited with `code`. If its output named none, that
-        is the step that was running at an error, or else the first step that never ran.
-        """
-        missing = [name for name in STEPS.values() if name not in self.steps]
-        self.failed = self.failed or (self.step or "start" if code else "") or "".join(missing[:1])
-        if self.failed and "destroy" in self.steps:
-            self.lines[:] = _before_destroy(self.lines)
-
-
-HEAD = ["scenario", "platform", *STEPS.values(), "all", "verdict"]
+        """Settle which step has failed, once Molecule has exited with `code`."""
+        self.failed = self.failed or self.running or ("start" if code else "")
 
 
 def molecule(role: str = "", scenario: str = "", platform: str = "", keep: bool = False) -> int:
@@ -128,14 +89,14 @@ def molecule(role: str = "", scenario: str = "", platform: str = "", keep: bool 
         outcomes.append(execute(run, keep=keep, tell=report.note))
         if outcomes[-1].failed:
             report.failure(StackError.of([outcomes[-1].fault]))
-    report.table([outcome.row for outcome in outcomes], HEAD)
-    return int(any(outcome.is_bad for outcome in outcomes))
+    report.table([outcome.row for outcome in outcomes], ["scenario", "platform", "result"])
+    return int(any(outcome.failed and not outcome.run.may_fail for outcome in outcomes))
 
 
 def execute(run: Run, *, keep: bool = False, tell: Tell = lambda text: None) -> Outcome:
     """Run one scenario on one platform; with `keep` its host is not removed afterwards."""
     folder = _state(run)
-    outcome = Outcome(run, folder.with_suffix(".log"), tell)
+    outcome = Outcome(run, folder.with_suffix(".log"))
     environment = {
         **programs.tools(),
         "MOLECULE_EPHEMERAL_DIRECTORY": str(folder),
@@ -154,7 +115,7 @@ def execute(run: Run, *, keep: bool = False, tell: Tell = lambda text: None) -> 
         def hear(line: str) -> None:
             plain = report.plain(line)
             log.write(f"{plain}\n")
-            outcome.hear(plain)
+            outcome.hear(plain, tell)
 
         for argv in (*begin, tests):
             code = programs.follow(
@@ -164,12 +125,6 @@ def execute(run: Run, *, keep: bool = False, tell: Tell = lambda text: None) -> 
     if keep:
         tell(f"  the host stays: {_enter(run, folder)}")
     return outcome
-
-
-def _before_destroy(lines: Sequence[str]) -> list[str]:
-    """The output before the clean-up that follows a failure."""
-    starts = [n for n, line in enumerate(lines) if re.search(r"> (destroy|cleanup)\] Executing", line)]
-    return list(lines[: starts[-1]]) if len(starts) > 1 else list(lines)
 
 
 def _state(run: Run) -> Path:

@@ -1,16 +1,13 @@
-"""Makes a test of each scenario, and ends with the table of them."""
+"""Makes a test of each scenario."""
 
 from __future__ import annotations
 
 from collections import Counter
 from itertools import groupby
-from typing import Any
 
 import pytest
 
 from rabbitry.contributing import molecule_scenarios
-from rabbitry.contributing.molecule import HEAD
-from tests.support import summary
 
 
 def in_turn() -> list[molecule_scenarios.Run]:
@@ -30,7 +27,3 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         whole = metafunc.config.getoption("--whole")
         runs = in_turn() if whole else molecule_scenarios.quick()
         metafunc.parametrize("run", runs, ids=[str(run).replace("/", "-") for run in runs])
-
-
-def pytest_terminal_summary(terminalreporter: Any) -> None:
-    summary.table(terminalreporter, "row", "scenarios: seconds of each step", HEAD)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import pytest
 
 from rabbitry import report
@@ -13,8 +11,7 @@ from rabbitry.contributing.molecule_scenarios import Run
 pytestmark = pytest.mark.hosts
 
 
-def test_scenario(run: Run, record_property: Callable[[str, object], None]) -> None:
+def test_scenario(run: Run) -> None:
     outcome = molecule.execute(run)
-    record_property("row", outcome.row)
     if outcome.failed:
         pytest.fail(report.block(outcome.fault), pytrace=False)

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 import yaml
 
-from rabbitry.contributing import molecule, molecule_scenarios
+from rabbitry.contributing import molecule_scenarios
 from rabbitry.contributing.molecule import Outcome
 from rabbitry.contributing.molecule_scenarios import Run
 from rabbitry.errors import StackError
@@ -98,51 +98,44 @@ def test_a_wrong_word_is_answered_with_the_right_ones(
 def heard(*lines: str, code: int = 0, may_fail: bool = False) -> Outcome:
     outcome = Outcome(Run("redis", "default", "trixie-systemd", may_fail), Path("x.log"))
     for line in lines:
-        outcome.hear(line)
+        outcome.hear(line, lambda text: None)
     outcome.end(code)
     return outcome
 
 
-def step(name: str, end: str = "INFO     [default > {}] Executed: Successful") -> list[str]:
-    return [f"INFO     [default > {name}] Executing", end.format(name)]
+def step(name: str, *last: str) -> list[str]:
+    return [
+        f"INFO     [default > {name}] {text}" for text in ("Executing", *(last or ["Executed: Successful"]))
+    ]
 
 
-GOOD = [line for name in ("destroy", *molecule.STEPS) for line in step(name)]
+@pytest.mark.parametrize("destroyed", ["Executed: Successful", "Skipping, '--destroy=never' requested."])
+def test_steps_that_went_well_pass(destroyed: str) -> None:
+    assert heard(*step("create"), *step("verify"), *step("destroy", destroyed)).row[-1] == "passed"
 
 
-def test_all_steps_that_went_well_are_kept() -> None:
-    outcome = heard(*GOOD)
-    assert outcome.verdict == "kept" and not outcome.is_bad
-    assert list(outcome.steps) == ["destroy", *list(molecule.STEPS.values())[:-1]]
-
-
-def test_a_failed_step_is_named_and_what_came_after_it_is_not_shown() -> None:
-    failed = step("converge", "ERROR    [default > {}] Executed: Failed")
-    outcome = heard(*step("destroy"), *step("create"), "why", *failed, *step("destroy"), "recap", code=2)
-    assert outcome.verdict == "converge failed" and outcome.is_bad
+@pytest.mark.parametrize("last", ["Executed: Failed", "Failed", "Ansible return code was 2"])
+def test_a_failed_step_is_named_and_what_came_after_it_is_not_shown(last: str) -> None:
+    cleanup = step("cleanup", "Executed: Missing playbook")
+    outcome = heard(*step("create"), "why", *step("converge", last), *cleanup, "recap", code=2)
+    assert outcome.row[-1] == "converge failed"
     assert "why" in outcome.fault.log and "recap" not in outcome.fault.log
     assert outcome.fault.hint.startswith(
         "./inv molecule redis --scenario default --platform trixie-systemd --keep"
     )
 
 
-def test_a_step_that_did_not_run_fails() -> None:
-    without = [line for line in GOOD if "side_effect" not in line]
-    assert heard(*without).verdict == "recheck failed"
-
-
-def test_a_step_that_was_left_out_fails() -> None:
-    left_out = step("prepare", "WARNING  [default > {}] Executed: Missing playbook (Remove from …)")
-    index = GOOD.index("INFO     [default > prepare] Executing")
-    assert heard(*GOOD[:index], *left_out, *GOOD[index + 2 :]).verdict == "prepare failed"
+def test_a_step_without_its_playbook_fails() -> None:
+    assert heard(*step("prepare", "Executed: Missing playbook"), *step("check")).failed == "prepare"
 
 
 def test_a_scenario_without_tests_fails() -> None:
-    line = "WARNING  [default > verify] Skipping, no tests found."
-    index = GOOD.index("INFO     [default > verify] Executing")
-    assert heard(*GOOD[: index + 1], line, *GOOD[index + 1 :]).verdict == "verify failed"
+    assert heard(*step("verify", "Skipping, no tests found.", "Executed: Successful")).failed == "verify"
+
+
+def test_an_error_before_the_first_step_fails() -> None:
+    assert heard("CRITICAL Failed to validate molecule.yml", code=1).failed == "start"
 
 
 def test_a_failure_that_is_allowed_is_told() -> None:
-    outcome = heard(*step("create", "ERROR    [default > {}] Executed: Failed"), code=1, may_fail=True)
-    assert outcome.verdict == "create failed, allowed" and not outcome.is_bad
+    assert heard(*step("create", "Failed"), code=1, may_fail=True).row[-1] == "create failed, allowed"
