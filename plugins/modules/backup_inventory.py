@@ -28,10 +28,6 @@ options:
 """
 
 RETURN = r"""
-hint:
-  description: A command that helps to find the cause.
-  type: str
-  returned: failure
 """
 
 from pathlib import Path

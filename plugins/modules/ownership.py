@@ -53,10 +53,6 @@ faults:
   type: list
   elements: dict
   returned: failure
-hint:
-  description: A command that helps to find the cause.
-  type: str
-  returned: failure
 """
 
 import socket

@@ -87,10 +87,6 @@ paths:
   type: list
   elements: str
   returned: success, without O(fetch)
-hint:
-  description: A command that helps to find the cause.
-  type: str
-  returned: failure
 log:
   description: Last lines of the transaction's log.
   type: list

@@ -172,10 +172,6 @@ notes:
   type: list
   elements: dict
   returned: success
-hint:
-  description: A command that helps to find the cause.
-  type: str
-  returned: failure
 """
 
 from functools import partial

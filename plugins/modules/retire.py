@@ -82,10 +82,6 @@ env:
   description: The environment whose stack the host had; empty if no run was ever completed there.
   type: str
   returned: success
-hint:
-  description: A command that helps to find the cause.
-  type: str
-  returned: failure
 log:
   description: Last lines of the package manager's log.
   type: list

@@ -93,10 +93,6 @@ paths:
   type: list
   elements: str
   returned: always
-hint:
-  description: A command that helps to find the cause.
-  type: str
-  returned: failure
 log:
   description: All files that were refused, with the reason; the others were changed.
   type: list
