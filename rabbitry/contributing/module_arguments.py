@@ -14,8 +14,6 @@ IMPORT = re.compile(r"^ *from [\w.]*\.arguments\.(?!spec )(\w+) import (.*)", re
 TYPES = {"path": "str", "raw": "Any", "dict": "dict[str, object]"}
 HEAD = '''"""The arguments of the module `{name}`. Written by `./inv render` from its DOCUMENTATION."""
 
-# ruff: noqa: E501, RUF100
-# fmt: off
 {imports}from .spec import Spec
 
 '''

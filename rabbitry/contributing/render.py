@@ -214,8 +214,6 @@ KNOWN_HEAD = '''"""The known problems, for the checks. Written by `./inv render`
 
 from .entry import Problem
 
-# ruff: noqa: E501
-# fmt: off
 KNOWN = (
 '''
 INDEX_HEAD = """# Known problems

@@ -1,7 +1,5 @@
 """The arguments of the module `member`. Written by `./inv render` from its DOCUMENTATION."""
 
-# ruff: noqa: E501, RUF100
-# fmt: off
 from .spec import Spec
 
 ARGUMENTS: Spec = {

@@ -1,7 +1,5 @@
 """The arguments of the module `rollout`. Written by `./inv render` from its DOCUMENTATION."""
 
-# ruff: noqa: E501, RUF100
-# fmt: off
 from typing import TypedDict
 
 from .spec import Spec

@@ -2,8 +2,6 @@
 
 from .entry import Problem
 
-# ruff: noqa: E501
-# fmt: off
 KNOWN = (
     Problem(slug='application/address_unusable', why="the address or the credentials in the application's code or variables do not match the server", severity='harms', fix='by hand', command='set the right address in `stack_app_environment`, then: ./inv up', explains=()),
     Problem(slug='application/apps_not_loaded', why="celery.py or the package's `__init__.py` imports models, directly or indirectly, before Celery has called `django.setup()`", severity='stops', fix='by hand', command='move the import of models or tasks out of celery.py, and let `app.autodiscover_tasks()` find them', explains=('celery/wrong_app',)),
