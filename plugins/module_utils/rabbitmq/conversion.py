@@ -83,9 +83,9 @@ class Conversion:
         After an error each message is in its queue or in a temporary one, from which the next run takes it.
         """
         queues = {*(change.identity for change in self.changes), *self._interrupted}
-        self._add_missing_queues()
         for vhost in sorted({vhost for vhost, _ in queues}):
             names = sorted(name for place, name in queues if place == vhost)
+            self._add_missing_queues(vhost)
             self._admit_clients(vhost)
             try:
                 with self._connect(port, vhost) as connection:
@@ -97,14 +97,14 @@ class Conversion:
                 message = f"the conversion of the queues on vhost `{vhost}` has stopped: {error}"
                 raise BrokerError(message, "./inv up   # resumes it; no message is lost") from error
 
-    def _add_missing_queues(self) -> None:
+    def _add_missing_queues(self, vhost: str) -> None:
         """Declare the queue that an interrupted run has deleted, and the new ones for countdown tasks, which
-        take seconds for which no client need be away.
+        take seconds for which no client need be away. Other virtual hosts may not exist yet.
         """
-        missing = {identity("queues", one): one for one in self._document["queues"]}
+        missing = {identity("queues", one): one for one in self._document["queues"] if one["vhost"] == vhost}
         missing = {key: queue for key, queue in missing.items() if key not in self._existing}
         bindings = bindings_to(missing, self._document)
-        exchanges = self._document["exchanges"]
+        exchanges = [one for one in self._document["exchanges"] if one["vhost"] == vhost]
         self._broker.load({"exchanges": exchanges, "queues": [*missing.values()], "bindings": bindings})
 
     def _convert(self, connection: amqp.Connection, vhost: str, others: Sequence[Change]) -> None:

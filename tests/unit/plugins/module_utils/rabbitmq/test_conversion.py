@@ -107,6 +107,8 @@ class Cluster:
 
     def load(self, parts):
         self.request()
+        if any(entry["vhost"] != "app" for entries in parts.values() for entry in entries):
+            raise BrokerError("vhost_not_found")
         self.messages |= {queue["name"]: [] for queue in parts["queues"]}
         for part, entries in parts.items():
             self.exported[part] += entries
@@ -185,6 +187,15 @@ def test_tasks_that_wait_are_held_or_are_sent_meanwhile_stay_with_the_bindings()
     found(cluster).carry_out(5672, [])
     assert_converted(cluster)
     assert len(cluster.exported["bindings"]) == 2 and len(cluster.sent) > 10
+
+
+@pytest.mark.parametrize("kind", ["queues", "exchanges"])
+def test_a_virtual_host_that_the_same_run_adds_is_left_to_that_run(kind):
+    cluster, wanted = Cluster(), declared("quorum")
+    wanted["vhosts"].append({"name": "new"})
+    wanted.setdefault(kind, []).append({"vhost": "new", "name": "mails"})
+    found(cluster, wanted).carry_out(5672, [])
+    assert_converted(cluster)
 
 
 def test_dead_letters_alone_are_converted_beside_the_clients():
