@@ -38,8 +38,8 @@ description:
     warning.
   - A queue that an earlier run declared with other arguments is replaced if it is empty and only Celery
     workers consume it. Messages that are sent to it meanwhile are kept.
-  - In a cluster, a classic queue that is now declared as a quorum queue is replaced with its messages. The
-    clients of its virtual host are disconnected for some seconds.
+  - A classic queue that is now declared as a quorum queue is replaced with its messages. The clients of its
+    virtual host are disconnected for some seconds.
   - When any other queue or exchange has other arguments than declared, the module names it and fails before
     it sends anything. The same holds for a virtual host with another default queue type, which RabbitMQ 3.10
     sets only at creation.

@@ -16,10 +16,10 @@ from urllib.parse import urlsplit
 from ..network import tls
 from ..records.ledger import Entry
 from . import amqp
-from .broker import NODES, Broker, BrokerError, administrator_password
+from .broker import Broker, BrokerError, administrator_password
 from .definitions import Change, compare, dead_letters, with_type_of
 from .management_api import api_path
-from .objects import CONVERTING, LIMITS, TICK_QUEUE, Fields, bindings_to, document, identity, objects
+from .objects import CONVERTING, LIMITS, Fields, bindings_to, document, identity, objects
 from .queue_totals import lengths
 from .renewal import PAUSE, PRIORITY, declared_queues, with_other_consumers
 
@@ -44,8 +44,8 @@ class Conversion:
     """Finds the classic queues that are declared as quorum queues now, and converts them.
 
     `changes` has these queues. Only those count that the run with the ledger entry `known` has declared,
-    whose node runs, and that no other client than Celery consumes. On a single node the empty ones are left
-    to renewal.py, which disconnects no client. Raises BrokerError.
+    whose node runs, and that no other client than Celery consumes. Empty ones count too: renewal.py
+    would lose what Celery sends meanwhile through the default exchange. Raises BrokerError.
     """
 
     def __init__(self, broker: Broker, declared: Fields, known: Entry | None, exported: Fields) -> None:
@@ -60,11 +60,8 @@ class Conversion:
         ]
         if self.changes:
             # After an interrupted run the workers keep connecting anew. Any client only gets an error.
-            counts = lengths(self._broker.get)
-            possible = counts.keys() - with_other_consumers(broker, in_doubt=False)
-            has_tasks = any(counts.get(one.identity) for one in self.changes if one.identity[1] != TICK_QUEUE)
-            is_needed = has_tasks or len(broker.get(NODES)) > 1
-            self.changes = [change for change in self.changes if is_needed and change.identity in possible]
+            possible = lengths(self._broker.get).keys() - with_other_consumers(broker, in_doubt=False)
+            self.changes = [change for change in self.changes if change.identity in possible]
         self._existing, self._exported = set(actual), exported
         self._interrupted = [key for key in wanted if known and (key[0], temporary_name(key[1])) in actual]
 

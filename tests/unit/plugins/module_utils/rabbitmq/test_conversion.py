@@ -1,4 +1,4 @@
-"""A cluster's classic queues become quorum queues: which ones, and that no step can lose a message."""
+"""Classic queues become quorum queues: which ones, and that no step can lose a message."""
 
 from __future__ import annotations
 
@@ -176,10 +176,15 @@ def test_only_the_type_of_an_own_queue_is_converted(cluster, wanted, known, name
     assert [change.identity[1] for change in found(Cluster(**cluster), wanted, known).changes] == names
 
 
-def test_the_empty_queues_of_one_node_are_not_converted():
+def test_a_task_that_is_sent_to_the_empty_queue_of_one_node_stays():
     node = Cluster(nodes=1)
-    node.messages, node.held, node.request = {"jobs": [], "dead": []}, [], lambda: None
-    assert not found(node).has_work
+    node.messages, node.held, node.sent = {"jobs": [], "dead": []}, [], []
+    node.is_connected, node.limit = False, 0
+    planned = found(node)
+    node.messages["dead"], node.limit = ["letter"], None
+    planned.carry_out(5672, [])
+    assert_converted(node)
+    assert node.sent
 
 
 def test_tasks_that_wait_are_held_or_are_sent_meanwhile_stay_with_the_bindings():
