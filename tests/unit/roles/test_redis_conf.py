@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 import yaml
-from ansible.plugins.filter.core import to_bool
+from ansible.plugins.filter.core import regex_replace, to_bool
 from ansible.plugins.test.core import search
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.redis_users import COMMANDS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.server_settings import (
     redis_lines,
     redis_quoted,
@@ -61,6 +62,19 @@ def test_redis_7_gets_all_pairs_in_one_line_and_redis_6_each_in_its_own() -> Non
     assert written(save="900 1") == ["save 3600 1 300 100 60 10000", "save 900 1"]
     apart = yaml.safe_load(text("roles/redis/vars/RedHat-9.yml"))["__redis_save_lines"]
     assert written({"__redis_save_lines": apart}) == ["save 3600 1", "save 300 100", "save 60 10000"]
+
+
+def test_an_application_may_name_its_connections_in_redis_6_whose_whole_client_is_administrative() -> None:
+    environment = Environment()
+    environment.filters["regex_replace"] = regex_replace
+    template = environment.from_string(
+        yaml.safe_load(text("roles/redis/vars/main/names.yml"))["__redis_users"]
+    )
+    given = {"redis_users": f"{COMMANDS} (+psubscribe &a)"}
+    rules = template.render(given | yaml.safe_load(text("roles/redis/vars/RedHat-9.yml"))).split()
+    assert rules.index("-@admin") < rules.index("+client|setname")
+    assert rules[-2:] == ["+psubscribe", "&a"] and not {"-function", "-client|tracking"} & {*rules}
+    assert template.render(given) == given["redis_users"]
 
 
 def test_a_broker_flushes_each_write_unless_the_user_s_later_line_says_otherwise() -> None:
