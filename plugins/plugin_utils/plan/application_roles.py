@@ -6,7 +6,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from ...module_utils.redis.databases import LAST_DATABASE, given_databases, own_database
 from ...module_utils.stack.default_logins import redis_user_of
 from ..inventory.environment import environment_texts
 from ..inventory.programs import app_programs, program_variables
@@ -20,6 +19,7 @@ from ..stack.celery_settings import SettingsDocument, celery_settings, unacknowl
 from ..stack.fitting import Surroundings
 from .accounts import Accounts
 from .containers import in_directory
+from .redis_users import own_databases
 from .servers import Servers
 
 
@@ -201,13 +201,9 @@ def _broker_url(servers: Servers, app: App, accounts: Accounts) -> str:
 
 
 def own_redis_urls(servers: Servers, apps: Sequence[App], accounts: Accounts) -> dict[str, str]:
-    """{label: the URL for the application's own keys}. Any database of a managed Redis may be somebody's."""
-    given = [*(app["db"] for app in apps), *servers.inputs.stored.databases]
-    taken = [db for results in given for db in given_databases(results, not servers.uses_rabbitmq)]
-    taken += range(LAST_DATABASE + 1) if "backends" in servers.managed else ()
-    return {
-        app["label"]: _database_url(servers, app, accounts, own_database(app["db"], taken)) for app in apps
-    }
+    """{label: the URL for the application's own keys}."""
+    own = own_databases(servers, apps)
+    return {app["label"]: _database_url(servers, app, accounts, own[app["label"]]) for app in apps}
 
 
 def _database_url(servers: Servers, app: App, accounts: Accounts, database: int) -> str:

@@ -30,17 +30,26 @@ CHANNELS = "resetchannels &[^/_]*"
 UNUSABLE = re.compile(r"""[\s()'"\\]""")
 
 
+def own_databases(servers: Servers, apps: Sequence[App]) -> dict[str, int]:
+    """{label: the database for the application's own keys}. Any of a managed Redis may be somebody's."""
+    given = [*(app["db"] for app in apps), *servers.inputs.stored.databases]
+    taken = [db for results in given for db in given_databases(results, not servers.uses_rabbitmq)]
+    taken += range(LAST_DATABASE + 1) if "backends" in servers.managed else ()
+    return {app["label"]: own_database(app["db"], taken) for app in apps}
+
+
 def redis_users(servers: Servers, apps: Sequence[App], accounts: Accounts) -> str:
     """Return a line for each application that has a login of its own."""
     is_split, stored = not servers.uses_rabbitmq, servers.inputs.stored
     every = {*(app["db"] for app in apps), *stored.databases, *stored.reserved}
     given = {db for results in every for db in given_databases(results, is_split)}
+    own = own_databases(servers, apps)
     lines = []
     for app in filter(accounts.has_redis_user, apps):
         # A database that is nobody's stays usable for code that names a number.
         others = every - {app["db"]}
         closed = {db for one in others for db in (*given_databases(one, is_split), own_database(one, given))}
-        usable = sorted({0, app["db"], *range(LAST_DATABASE + 1)} - (closed - {0}))
+        usable = sorted({0, app["db"], *range(LAST_DATABASE + 1)} - (closed - {0, own[app["label"]]}))
         rules = [f"user {redis_user_of(app['label'])} on", fingerprint(accounts.password_of(app, "redis"))]
         rules += ["~*", CHANNELS, *([f"&/{app['broker_db']}.*"] if is_split else []), COMMANDS]
         rules += ["-select", *(f"+select|{db}" for db in usable)]

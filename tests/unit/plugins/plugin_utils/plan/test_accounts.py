@@ -75,6 +75,13 @@ def test_the_databases_of_removed_applications_and_projects_stay_closed():
     assert closed(rules_of("blog", stored={"databases": [1, 2, 3], "reserved": [4]})) == {1, 3, 4, 9, 11, 12}
 
 
+@pytest.mark.parametrize(("broker", "removed"), [("rabbitmq", 10), ("redis", 5)])
+def test_a_user_selects_the_database_of_its_own_keys_although_a_removed_project_had_it(broker, removed):
+    given = {"stack_broker": broker, "stored": {"reserved": [removed]}}
+    assert planned(stack_apps=TWO, **given).redis_urls["blog"].endswith("/10")
+    assert 10 not in closed(rules_of("blog", **given)) and 10 in closed(rules_of("shop", **given))
+
+
 def test_only_with_redis_as_the_broker_a_user_subscribes_to_patterns_and_only_to_its_own():
     assert "(+psubscribe" not in rules_of("blog")
     news = {"bindings": [{"exchange": name, "type": "fanout", "key": ""} for name in ("news", "a b")]}
