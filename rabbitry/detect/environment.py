@@ -21,6 +21,8 @@ NAMED = re.compile(
     r"""(?:(?:,\s*(?:default *= *)?|\) or )(?:["'](?P<text>[^"'\n]*)["']|(?P<word>True|False|\d+))"""
     r"|(?P<alone>\)(?! or )|\](?! *=[^=]))|[,)])"
 )
+# A call that reads DATABASE_URL, because it names no variable.
+UNNAMED = re.compile(r"""(dj_database_url\.config|env\.db(_url)?)\((?!\s*["']|[^()]*\b(env|var) *=)""")
 ASSIGNED = re.compile(r"(\w+)\W{0,2} ?= ?$")
 READER = re.compile(r"(?i)(\w+\.)*(environ|\w*env(_?var\w*)?)(\.\w+)?|(decouple\.)?config")
 
@@ -68,6 +70,7 @@ def variables(
 def _named(files: SourceFiles, file: PurePosixPath) -> Iterator[tuple[Variable, bool]]:
     """Each name in a file that may be a variable's, and whether a known reader of variables takes it."""
     text = re.sub(r"(?m)^[ \t]*#.*", "", files.text(file).decode(errors="replace"))
+    text = UNNAMED.sub('env("DATABASE_URL", ', text)
     for found in NAMED.finditer(text):
         is_read = bool(READER.fullmatch(found["reader"]))
         is_required = bool(is_read and found["alone"] and not found["reader"].endswith(("getenv", ".get")))

@@ -16,6 +16,10 @@ from tests.unit.shared.projects.layouts import laid
         ('os.getenv("X") or "x"', {"X": (False, "x")}),
         ('env("X"), env.bool(\n    "Y", default=False\n)', {"X": (True, ""), "Y": (False, "False")}),
         ('config("X"), get_env("Y", 1)', {"X": (True, ""), "Y": (False, "1")}),
+        ("env.db()", {"DATABASE_URL": (False, "")}),
+        ("dj_database_url.config(conn_max_age=600)", {"DATABASE_URL": (False, "")}),
+        ('dj_database_url.config(\n    default="sqlite://"\n)', {"DATABASE_URL": (False, "sqlite://")}),
+        ('env.db("X"), dj_database_url.config(env="Y")', {"X": (True, "")}),
         ('os.environ["X"] = "1"\n# os.environ["Y"]\napp.config["Z"], print("Z")', {}),
     ],
 )
