@@ -260,3 +260,8 @@ def test_a_module_that_is_named_from_inside_a_package_keeps_that_name(tmp_path, 
 def test_a_command_in_another_file_names_only_the_application(tmp_path, file):
     values = written(tmp_path, {**JOBS, file: f"run: {WORKER}\n"})
     assert values["stack_app_module"] == "jobs.all" and "stack_workers" not in values
+
+
+def test_a_command_names_the_application_behind_other_options_too(tmp_path):
+    values = written(tmp_path, {**JOBS, "README.md": "celery --workdir . -A jobs.all worker\n"})
+    assert values["stack_app_module"] == "jobs.all"
