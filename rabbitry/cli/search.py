@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import sqlite3
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass
@@ -46,6 +45,8 @@ class Hit:
 
 def find(query: str) -> list[Hit]:
     """The pages with a section that has each word of `query`, in any form; the best first."""
+    import sqlite3  # a Python that was built without it still prints a page
+
     words = [word for word in re.findall(r"\w+", query) if not FILLERS.fullmatch(word)]
     terms = " ".join(f'"{word}"' if len(word) <= SHORT else f'"{word}"*' for word in words)
     if not terms:
