@@ -9,6 +9,7 @@
   gather_facts: false
   become: true
   any_errors_fatal: true
+  vars: {rabbitry_describes: true}
   tasks:
     - name: Take over the passwords of an existing stack
       ansible.builtin.import_tasks: tasks/take_over_passwords.yml

@@ -89,7 +89,7 @@ def _has_own_logins(servers: Servers, app: App, apps: Sequence[App], current: st
     is_meant = app["label"] == current if current else not app.get("project")
     is_meant = is_meant and inputs.servers_only is not None
     is_set_up = app["secret"] in in_use and in_use.get("redis") in (None, servers.redis_password)
-    is_kept = is_set_up and any(one.get("project") for one in apps)
+    is_kept = is_set_up and (inputs.leaves_servers or any(one.get("project") for one in apps))
     return (len(apps) > 1 or len({*inputs.stored.databases}) > 1) and (is_meant or not is_kept)
 
 

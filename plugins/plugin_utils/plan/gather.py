@@ -261,6 +261,7 @@ class _Gatherer:
             overrides=Overrides(**self.resolver.values(own, self.given)[0]),
             deploys=bool(self.given.get("rabbitry_app")),
             servers_only=self.given.get("rabbitry_servers_only"),
+            leaves_servers=any(self.given.get(f"rabbitry_{one}") for one in ("app", "client", "describes")),
             is_without_source=bool(self.given.get("rabbitry_earlier")),
         )
         return replace(inputs, stored=self.with_certificates(inputs))

@@ -152,6 +152,8 @@ class Inputs:
     """Whether the run is a deployment, which takes no queue away."""
     servers_only: bool | None = None
     """True for `up --servers-only`, False for `up`; other runs leave each application as it is set up."""
+    leaves_servers: bool = False
+    """Whether the run only describes the stack or changes a release, so that no server gets a new login."""
     is_without_source: bool = False
     """Whether the run reads the source of no application, as on the way back to an earlier release."""
 

@@ -124,6 +124,15 @@ def test_a_variable_with_only_the_password_gets_one_that_works(has_user):
 def test_a_project_gets_its_logins_at_its_own_up_or_with_new_passwords(current, is_up, password, is_own):
     projects = [{"label": name, "secret": f"user/{name}", "project": True} for name in ("shop", "blog")]
     stored = Stored(in_use={"user/shop": "x", "redis": password})
-    inputs = SimpleNamespace(stored=stored, servers_only=False if is_up else None)
+    inputs = SimpleNamespace(stored=stored, servers_only=False if is_up else None, leaves_servers=not is_up)
     servers = SimpleNamespace(inputs=inputs, redis_password="now")
     assert [_has_own_logins(servers, app, projects, current) for app in projects] == [is_own, True]
+
+
+@pytest.mark.parametrize("leaves_servers", [False, True])
+def test_applications_that_are_set_up_keep_the_shared_logins_until_the_servers_get_others(leaves_servers):
+    apps = [{"label": name, "secret": f"user/{name}"} for name in ("shop", "blog")]
+    stored = Stored(in_use={"user/shop": "x", "user/blog": "x", "redis": "now"})
+    inputs = SimpleNamespace(stored=stored, servers_only=None, leaves_servers=leaves_servers)
+    servers = SimpleNamespace(inputs=inputs, redis_password="now")
+    assert [_has_own_logins(servers, app, apps, "") for app in apps] == [not leaves_servers] * 2
