@@ -28,7 +28,7 @@ COMMON = ("-A", "--app", "-B", "--beat", "--scheduler")
 MENTIONING = re.compile(
     r"(?i)(?!.*(test|example))([^/]+/){,2}(readme[^/]*|makefile|[^/]*\.(sh|service|conf|toml))"
 )
-APPLICATION = r"\bcelery +(?:\S+ +){,8}?(?:-A|--app)[ =]+([\w.:]*\w)"
+APPLICATION = r"\bcelery +(?:worker +|-\S+ +(?:[^-\s]\S* +)?)*?(?:-A|--app)[ =]+([\w.:]*\w)"
 SCHEDULER = r"\bcelery .* beat .*(?:-S|--scheduler)[ =]+([\w.:]*\w)"
 DJANGO_SCHEDULER = "django_celery_beat.schedulers:DatabaseScheduler"
 

@@ -148,7 +148,8 @@ def test_an_alarm_refuses_a_sender_and_lets_a_worker_wait(shop, alarm):
     assert shop.book("shipped", f"{alarm}retry") == [f"{alarm}retry"]
     refused = shop.book("refused", alarm)
     assert all("OperationalError: RabbitMQ blocks senders" in line for line in refused), refused
-    has_run = [line for line in refused if line.split()[0] in shop.book("shipped", alarm)]
+    shipped = shop.book("shipped", alarm)
+    has_run = [line for line in refused if line.split()[0] in shipped]
     assert len(has_run) <= 1 and all("may still run once" in line for line in has_run)
 
 

@@ -265,3 +265,9 @@ def test_a_command_in_another_file_names_only_the_application(tmp_path, file):
 def test_a_command_names_the_application_behind_other_options_too(tmp_path):
     values = written(tmp_path, {**JOBS, "README.md": "celery --workdir . -A jobs.all worker\n"})
     assert values["stack_app_module"] == "jobs.all"
+
+
+def test_the_application_of_another_program_on_the_line_is_not_taken(tmp_path):
+    line = "pip install celery && flask --app jobs.all run\n"
+    plain = written(tmp_path / "plain", JOBS)["stack_app_module"]
+    assert written(tmp_path / "told", {**JOBS, "README.md": line})["stack_app_module"] == plain != "jobs.all"
