@@ -116,9 +116,11 @@ def check_address(
 ) -> Iterator[Fault]:
     """Yield a fault if a service has to listen on `stack_address`, and that is not the host's own."""
     address = stack["stack_address"]
-    if not (stack["stack_bind"] or is_own) and any(
-        _address(port, roles) == address for port in _of(stack, groups)
-    ):
+    # Flower and the watcher listen on 127.0.0.1 by default, also where ssh reaches the host at that address.
+    ports = [
+        port for port in _of(stack, groups) if port.group in encryption.SERVERS or address != "127.0.0.1"
+    ]
+    if not (stack["stack_bind"] or is_own) and any(_address(port, roles) == address for port in ports):
         yield Fault(
             f"host {host} cannot listen on `{address}`, since it does not know that as an address of its own "
             "that other hosts can reach",

@@ -79,6 +79,12 @@ def test_a_service_cannot_listen_on_an_address_that_is_not_its_hosts(bind, roles
     assert ["cannot listen on `q1`" in fault.message for fault in faults] == [True] * is_refused
 
 
+@pytest.mark.parametrize(("groups", "is_refused"), [(["workers", "dashboard"], False), (["backends"], True)])
+def test_a_host_behind_a_forwarded_port_needs_an_address_only_for_servers(groups, is_refused):
+    stack = DEFAULTS | {"stack_bind": "", "stack_address": "127.0.0.1"}
+    assert len([*check_address(stack, LOOPBACK, groups, "web1", is_own=False)]) == is_refused
+
+
 def test_the_table_has_every_port_with_its_default() -> None:
     listed = {port.variable: port.number for port in PORTS} | {p.tls_variable: p.tls_number for p in PORTS}
     defaults = {name: HEALTHY[name] for name in STACK if name.endswith("_port")}
