@@ -11,6 +11,8 @@ from ...host.layout import HERE, Layout
 from .answer import Network
 
 WRITTEN = "Written by Rabbitry"
+# The templates have this comment among their lines for TLS. A user's own settings may have the same keys.
+OUR_TLS = "\n# Clients log in with a password.\n"
 REDIS_FILES = ("redis/redis.conf", "valkey/valkey.conf", "redis.conf")
 
 
@@ -29,10 +31,10 @@ def set_up_with_tls(root: Path, layout: Layout) -> dict[str, bool]:
         return text if WRITTEN in text.partition("\n")[0] else ""
 
     broker, redis = written("rabbitmq/rabbitmq.conf"), "".join(map(written, REDIS_FILES))
-    found = {"rabbitmq": "\nlisteners.ssl." in broker} if broker else {}
+    found = {"rabbitmq": f"{OUR_TLS}ssl_options." in broker} if broker else {}
     if "\ncluster_formation.classic_config." in broker:
         found["cluster"] = "inet_tls" in written("rabbitmq/rabbitmq-env.conf")
-    return found | ({"redis": "\ntls-cert-file " in redis} if redis else {})
+    return found | ({"redis": f"{OUR_TLS}tls-" in redis} if redis else {})
 
 
 def is_own(address: str) -> bool:

@@ -38,6 +38,17 @@ def test_the_files_of_the_roles_are_recognised(tmp_path, layout, without, expect
 
 
 @pytest.mark.parametrize(
+    ("server", "setting"),
+    [("rabbitmq", "listeners.ssl.1 = 5671"), ("redis", "tls-cert-file /etc/own.crt")],
+)
+def test_tls_from_the_users_own_settings_is_not_the_stacks(tmp_path, server, setting):
+    path = tmp_path / f"etc/{server}/{server}.conf"
+    path.parent.mkdir(parents=True)
+    path.write_text(f"# {network.WRITTEN}\n{setting}\n")
+    assert network.set_up_with_tls(tmp_path, LINUX) == {server: False}
+
+
+@pytest.mark.parametrize(
     ("numbers", "is_own"),
     [
         (["10.0.0.5"], True),
