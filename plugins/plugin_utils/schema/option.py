@@ -174,8 +174,11 @@ def convert(value: Any, option: Option) -> Any:
         plain = list(value) if option.type == "list" else dict(value)
     else:
         plain = _number_or_truth(value, option.type)
-    if isinstance(plain, str) and ("\0" in plain or ("\n" in plain and not option.lines and not option.form)):
-        raise ValueError("must have no NUL byte" if "\0" in plain else "must be one line")
+    if isinstance(plain, str) and "\0" in plain:
+        raise ValueError("must have no NUL byte")
+    # YAML's `>` ends its one line with a line break.
+    if isinstance(plain, str) and "\n" in plain.removesuffix("\n") and not (option.lines or option.form):
+        raise ValueError("must be one line")
     if option.choices and plain not in option.choices and (plain or not option.empty):
         raise ValueError("must be " + " or ".join(f"`{choice}`" for choice in option.choices))
     if not option.empty and option.type in ("str", "path", "list") and not plain:

@@ -152,6 +152,12 @@ def test_values_given_as_text_are_converted() -> None:
     assert (stack, faults) == ({"stack_amqp_port": 5673, "stack_beat_enabled": False}, {})
 
 
+@pytest.mark.parametrize("line", ["stack_no_proxy: >\n a,\n b\n", "stack_broker_url: >\n amqp://u:p@q1/v\n"])
+def test_a_folded_text_is_one_line(line: str) -> None:
+    assert variables.read_model(DataLoader().load(line))[1] == {}
+    assert variables.read_model(DataLoader().load(f"{line}\n more\n"))[1]
+
+
 def test_a_secret_is_never_shown() -> None:
     (fault,) = faults_of({"stack_app_password": "hush\nhush"})
     assert "hush" not in fault.message + fault.hint
