@@ -34,6 +34,7 @@ RULES: dict[str, dict[str, Any]] = {
     r"celery_app_broker_url": {"empty": False},
     r".*_module": {"form": "module"},
     r".*_(trusted_ca|key|command)": {"lines": True},
+    r".*_commands": {"elements": Option("a command", type="raw", form="command", example="make")},
     r".*_certificate": {"some_options": dict.fromkeys(("certificate", "key", "ca"), PEM)},
     r"rabbitmq_node_name": {"form": "node", "empty": False},
     r"rabbitmq_cluster_nodes": {"elements": Option("a node", form="node", example="rabbit@q1")},

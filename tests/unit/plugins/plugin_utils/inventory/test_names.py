@@ -151,6 +151,7 @@ def test_a_role_takes_a_number_for_a_size() -> None:
         ("redis_max_memory", 0, None),
         ("flower_broker_api_password", "1234", 1234),
         ("backup_command", "cd /\nls", "a\0b"),
+        ("celery_app_release_commands", ["sh -c 'a\nb'", ["sh", "-c", "a\nb"]], ["sh -c 'a"]),
         ("celery_app_index", "https://a", "https://a\nb"),
         ("redis_certificate", {}, {"certificate": "a\nb"}),
         ("redis_settings", {"save": ["1 2", "3 4"], "hz": 20, "appendonly": True}, {"save": {"1": 2}}),
