@@ -56,6 +56,7 @@ SENDS = {
     "own_retry_policy": "lost",
     "no_retry": "lost",
     "full_queue": True,
+    "refusing_redis": ["sent", "sent", "fails", "fails"],
     "reply_in_an_alarm": "hangs",
 }
 CASES = {

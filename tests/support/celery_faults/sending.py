@@ -5,9 +5,11 @@ import os
 import time
 
 import kombu.utils.functional
+import redis
 from amqp.exceptions import PreconditionFailed
 from broker import Endless
 from kombu.exceptions import OperationalError
+from redis_scenes import Away
 from workers import shop, worker
 
 
@@ -91,6 +93,22 @@ def full_queue(cluster):
     """A worker's send that the queue refuses."""
     cluster.refusing = {"tasks"}
     return send(worker(shop()).app) not in ("sent", "hangs")
+
+
+def refusing_redis(cluster):
+    """What becomes of a worker's send after each of these answers, with Redis as the broker."""
+    os.environ["CELERY_BROKER_URL"], server, seen = "redis://r1/15", Away(), []
+    app = worker(shop(broker_connection_timeout=0.001)).app
+    send(app)
+    for error in (
+        redis.BusyLoadingError("Redis is loading the dataset in memory"),
+        redis.ResponseError("command not allowed when used memory > 'maxmemory'."),
+        redis.ResponseError("WRONGTYPE Operation against a key holding the wrong kind of value"),
+        redis.AuthenticationError("invalid username-password pair or user is disabled."),
+    ):
+        server.errors = [error] * 2000
+        seen.append("sent" if send(app) == "sent" else "fails")
+    return seen
 
 
 def reply_in_an_alarm(cluster):

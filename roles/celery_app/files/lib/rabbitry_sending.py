@@ -18,6 +18,8 @@ from kombu.transport import pyamqp
 # Seconds for which a sender waits for RabbitMQ's confirm, and between two attempts of a worker or beat.
 TIMEOUT, PAUSE = 5.0, 1.0
 ALARM = "RabbitMQ blocks senders because of a memory or disk alarm"
+# By these words Redis says that its memory or its disk is full, or that it is no longer the master.
+NO_WRITES = ("maxmemory", "MISCONF", "read only replica")
 
 logger = logging.getLogger("rabbitry_patches")
 # Whether this process is a worker or beat, whose sends have no time limit.
@@ -196,6 +198,14 @@ def wait_for_broker(app: Any) -> None:
     vars(amqp).pop("send_task_message", None)
 
 
+def is_outage(error: BaseException, connection: Any) -> bool:
+    """Whether the broker takes no task for now. Its refusal of this task or of the login would never end."""
+    is_away = (
+        isinstance(error, connection.connection_errors) and type(error).__name__ != "AuthenticationError"
+    )
+    return is_away or any(words in str(error) for words in NO_WRITES)
+
+
 class Waiting:
     """A producer that repeats a message for as long as the broker cannot be reached."""
 
@@ -211,8 +221,7 @@ class Waiting:
             try:
                 return self.producer.publish(*args, **options)
             except (OperationalError, *connection.recoverable_connection_errors) as error:
-                # The broker is there, and a queue has refused the task, for example because it is full.
-                if isinstance(error.__cause__ or error, MessageNacked):
+                if not is_outage(error.__cause__ or error, connection):
                     raise
                 if not is_logged:
                     logger.warning("A task waits to be sent until the broker is back: %s", error)
