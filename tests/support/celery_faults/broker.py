@@ -50,6 +50,7 @@ class Cluster:
         self.refusals = 0  # of further connections
         self.has_alarm, self.blocked = False, []  # the sockets that have sent a message in it
         self.unconfirmed = 0  # further messages that get no answer
+        self.socket_timeout = None  # py-amqp leaves that of the handshake on a socket with TLS
         self.inequivalent = set()  # queues whose declaration fails
         self.refusing = set()  # exchanges with a queue on a node that is down
         self.queues = {}  # {name of a queue that is not durable: its node}
@@ -82,6 +83,7 @@ class Socket:
         self.cluster, self.node = cluster, node
         self.frames, self.confirming = deque(), set()
         self.prefetch, self.deliveries = 0, 0
+        self.waited = 0  # seconds, in reads that have timed out
 
     def connect(self):
         self.cluster.refusals -= 1
@@ -101,12 +103,14 @@ class Socket:
 
     @contextmanager
     def having_timeout(self, seconds):
-        self.timeout = seconds
+        self.timeout = self.cluster.socket_timeout if seconds is None else seconds
         yield
 
     def read_frame(self):
         if not self.frames:
-            raise Endless if self.timeout is None and self in self.cluster.blocked else TimeoutError
+            self.waited += self.timeout or 0
+            is_endless = self.timeout is None or self.waited > 3600 or len(self.cluster.blocked) > 9
+            raise Endless if is_endless and self in self.cluster.blocked else TimeoutError
         return self.frames.popleft()
 
     def send(self, channel, method, fields, values):

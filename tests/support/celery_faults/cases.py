@@ -57,6 +57,9 @@ SENDS = {
     "no_retry": "lost",
     "full_queue": True,
     "refusing_redis": ["sent", "sent", "fails", "fails"],
+    "worker_with_tls": ["hangs", 1],
+    "worker_with_read_timeout": ["is not confirmed, and may still run once", 1],
+    "worker_with_timeout": ["is not confirmed, and may still run once", 1],
     "reply_in_an_alarm": "hangs",
 }
 CASES = {

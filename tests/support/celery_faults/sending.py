@@ -111,6 +111,22 @@ def refusing_redis(cluster):
     return seen
 
 
+def worker_with_tls(cluster, settings=None, **options):
+    """A worker's send in an alarm, and how many messages the broker has got."""
+    app, cluster.has_alarm, cluster.socket_timeout = worker(shop(**settings or {})).app, True, 4
+    return [send(app, **options), len(cluster.published)]
+
+
+def worker_with_read_timeout(cluster):
+    return worker_with_tls(
+        cluster, {"broker_transport_options": {"confirm_publish": True, "read_timeout": 20}}
+    )
+
+
+def worker_with_timeout(cluster):
+    return worker_with_tls(cluster, timeout=20)
+
+
 def reply_in_an_alarm(cluster):
     """A worker's reply to a command, and then its send of a task, when an alarm has begun."""
     app, cluster.has_alarm = worker(shop()).app, True

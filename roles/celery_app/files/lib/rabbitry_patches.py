@@ -180,7 +180,7 @@ def refused_commands() -> None:
 def confirm_timeout() -> None:
     """Patch kombu so that a send which RabbitMQ does not confirm fails after seconds, and is not repeated.
 
-    Without a time limit it would wait for the end of an alarm. With `read_timeout` it is sent four times.
+    It would wait for the end of an alarm, and with TLS or `read_timeout` be sent four times.
     """
     import_module("rabbitry_sending").limit_confirms()
 

@@ -87,7 +87,7 @@ class Limited(pyamqp.Channel):
 
     @property
     def limit(self) -> float | None:
-        """Seconds for an answer; None if this channel waits as it does without the patch."""
+        """Seconds for an answer; None if the channel has no confirms, or is that of a worker or beat."""
         if waits or not (self.connection and self.connection.confirm_publish):
             return None
         return self.connection.read_timeout or TIMEOUT
@@ -127,17 +127,19 @@ class Limited(pyamqp.Channel):
 
     def wait(self, method: Any, callback: Any = None, timeout: float | None = None, **options: Any) -> Any:
         is_confirm = isinstance(method, list) and spec.Basic.Ack in method
-        if not self.limit or (timeout and not is_confirm):
+        if not is_confirm and (timeout or not self.limit):
             return super().wait(method, callback, timeout, **options)
+        own = timeout or getattr(self.connection, "read_timeout", None)
         while True:
             try:
-                return super().wait(method, callback, timeout or self.limit, **options)
+                # A worker too: with TLS its socket times out anyway, and kombu would send the task again.
+                return super().wait(method, callback, own or TIMEOUT, **options)
             except socket.timeout as error:
                 if not is_timeout(error):
                     raise
                 # Other requests, such as to purge a long queue, may take their time.
-                if is_confirm or self.is_blocked:
-                    raise self.given_up(timeout or self.limit, is_written=is_confirm) from None
+                if (own or self.limit) and (is_confirm or self.is_blocked):
+                    raise self.given_up(own or TIMEOUT, is_written=is_confirm) from None
 
     def given_up(self, seconds: float | None, *, is_written: bool) -> OperationalError:
         """End the connection, whose late answer would be taken for the next one, and return the error."""
