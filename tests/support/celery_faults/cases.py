@@ -60,6 +60,7 @@ SENDS = {
     "worker_with_tls": ["hangs", 1],
     "worker_with_read_timeout": ["is not confirmed, and may still run once", 1],
     "worker_with_timeout": ["is not confirmed, and may still run once", 1],
+    "soft_limit_in_an_alarm": "closed",
     "reply_in_an_alarm": "hangs",
 }
 CASES = {

@@ -3,6 +3,7 @@
 import json
 import os
 import time
+from contextlib import suppress
 
 import kombu.utils.functional
 import redis
@@ -125,6 +126,18 @@ def worker_with_read_timeout(cluster):
 
 def worker_with_timeout(cluster):
     return worker_with_tls(cluster, timeout=20)
+
+
+def soft_limit_in_an_alarm(cluster):
+    """Whether a worker can close the channel of a send that was interrupted, as kombu does at any error."""
+    app, cluster.has_alarm = worker(shop()).app, True
+    connection = app.connection_for_write()
+    with suppress(Endless):
+        connection.Producer().publish("task", exchange="tasks")
+    with suppress(Endless):
+        connection.release()
+        return "closed"
+    return "hangs"
 
 
 def reply_in_an_alarm(cluster):

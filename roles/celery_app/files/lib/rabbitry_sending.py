@@ -102,7 +102,7 @@ class Limited(pyamqp.Channel):
         return super().open()
 
     def close(self, *args: Any, **options: Any) -> Any:
-        if self.limit and self.is_blocked:
+        if self.is_blocked and self.connection.confirm_publish:
             return self.connection.collect()
         return super().close(*args, **options)
 
