@@ -50,6 +50,7 @@ class Cluster:
         self.refusals = 0  # of further connections
         self.has_alarm, self.blocked = False, []  # the sockets that have sent a message in it
         self.unconfirmed = 0  # further messages that get no answer
+        self.election = 0  # seconds until a message is confirmed
         self.socket_timeout = None  # py-amqp leaves that of the handshake on a socket with TLS
         self.inequivalent = set()  # queues whose declaration fails
         self.refusing = set()  # exchanges with a queue on a node that is down
@@ -107,6 +108,10 @@ class Socket:
         yield
 
     def read_frame(self):
+        if self.cluster.election > 0 and self.cluster.published and self.timeout:
+            self.cluster.election -= self.timeout
+            if self.cluster.election > 0:
+                raise TimeoutError
         if not self.frames:
             self.waited += self.timeout or 0
             is_endless = self.timeout is None or self.waited > 3600 or len(self.cluster.blocked) > 9

@@ -48,6 +48,16 @@ def silent_broker(cluster):
     return [send(app), send(app), len(cluster.published)]
 
 
+def new_leader(cluster, **options):
+    """A send while the cluster replaces a lost host, and how many messages the broker has got."""
+    app, cluster.election = shop(), 12
+    return [send(app, **options), len(cluster.published)]
+
+
+def new_leader_with_timeout(cluster):
+    return new_leader(cluster, timeout=5)
+
+
 def after_a_channel_error(cluster):
     """Whether a send is confirmed after the broker has closed the channel."""
     app, cluster.inequivalent = shop(), {"math"}

@@ -174,9 +174,7 @@ def refused_commands() -> None:
     import_module("rabbitry_sending").unconfirm_commands(event_exchanges)
 
 
-@patch(
-    "kombu", "amqp:Connection._on_blocked", "amqp:Channel.basic_publish_confirm", since=(5, 2), before=(6,)
-)
+@patch("kombu", "amqp:Connection._on_blocked", "amqp:Channel._basic_publish", since=(5, 2), before=(6,))
 def confirm_timeout() -> None:
     """Patch kombu so that a send which RabbitMQ does not confirm fails after seconds, and is not repeated.
 

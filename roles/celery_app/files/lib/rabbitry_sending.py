@@ -15,8 +15,10 @@ from amqp.exceptions import MessageNacked, RecoverableConnectionError
 from kombu.exceptions import OperationalError
 from kombu.transport import pyamqp
 
-# Seconds for which a sender waits for RabbitMQ's confirm, and between two attempts of a worker or beat.
+# Seconds for which a sender waits for RabbitMQ in an alarm, and between two attempts of a worker or beat.
 TIMEOUT, PAUSE = 5.0, 1.0
+# Seconds for a confirm without an alarm: a cluster takes up to ten to give a silent node up.
+SILENCE = 20.0
 ALARM = "RabbitMQ blocks senders because of a memory or disk alarm"
 # By these words Redis says that its memory or its disk is full, or that it is no longer the master.
 NO_WRITES = ("maxmemory", "MISCONF", "read only replica")
@@ -60,7 +62,7 @@ def unconfirm_commands(event_exchanges: Container[str]) -> None:
 
 
 def limit_confirms() -> None:
-    """Give kombu a connection and a channel whose confirmed sends fail after TIMEOUT seconds."""
+    """Give kombu a connection and a channel whose confirmed sends fail when RabbitMQ is late."""
 
     class Connection(pyamqp.Connection):
         is_blocked = False
@@ -109,9 +111,12 @@ class Limited(pyamqp.Channel):
     def basic_publish_confirm(self, *args: Any, **options: Any) -> Any:
         if self.limit and has_alarm(self.connection.host):
             raise OperationalError(f"{ALARM}: the task was not sent")
+        return super().basic_publish_confirm(*args, **options)
+
+    def _basic_publish(self, *args: Any, **options: Any) -> Any:
         options["timeout"] = options.get("timeout") or self.limit
         try:
-            return super().basic_publish_confirm(*args, **options)
+            return super()._basic_publish(*args, **options)
         except RecoverableConnectionError as error:
             if self.limit and is_timeout(error.__context__):
                 raise self.given_up(options["timeout"], is_written=False) from None
@@ -130,6 +135,7 @@ class Limited(pyamqp.Channel):
         if not is_confirm and (timeout or not self.limit):
             return super().wait(method, callback, timeout, **options)
         own = timeout or getattr(self.connection, "read_timeout", None)
+        waited = 0.0
         while True:
             try:
                 # A worker too: with TLS its socket times out anyway, and kombu would send the task again.
@@ -137,9 +143,11 @@ class Limited(pyamqp.Channel):
             except socket.timeout as error:
                 if not is_timeout(error):
                     raise
+                waited += own or TIMEOUT
                 # Other requests, such as to purge a long queue, may take their time.
-                if (own or self.limit) and (is_confirm or self.is_blocked):
-                    raise self.given_up(own or TIMEOUT, is_written=is_confirm) from None
+                is_late = self.is_blocked or (is_confirm and waited >= (own or SILENCE))
+                if is_late and (own or self.limit):
+                    raise self.given_up(waited, is_written=is_confirm) from None
 
     def given_up(self, seconds: float | None, *, is_written: bool) -> OperationalError:
         """End the connection, whose late answer would be taken for the next one, and return the error."""
@@ -202,10 +210,9 @@ def wait_for_broker(app: Any) -> None:
 
 def is_outage(error: BaseException, connection: Any) -> bool:
     """Whether the broker takes no task for now. Its refusal of this task or of the login would never end."""
-    is_away = (
-        isinstance(error, connection.connection_errors) and type(error).__name__ != "AuthenticationError"
-    )
-    return is_away or any(words in str(error) for words in NO_WRITES)
+    if type(error).__name__ == "AuthenticationError":
+        return False
+    return isinstance(error, connection.connection_errors) or any(words in str(error) for words in NO_WRITES)
 
 
 class Waiting:
