@@ -63,6 +63,7 @@ SENDS = {
     "worker_with_read_timeout": ["is not confirmed, and may still run once", 1],
     "worker_with_timeout": ["is not confirmed, and may still run once", 1],
     "soft_limit_in_an_alarm": "closed",
+    "reply_after_a_task": "sent",
     "reply_in_an_alarm": "hangs",
 }
 CASES = {

@@ -150,6 +150,18 @@ def soft_limit_in_an_alarm(cluster):
     return "hangs"
 
 
+def reply_after_a_task(cluster):
+    """A reply in an alarm, by a worker whose own process has sent a task before, as with the pool threads."""
+    consumer = worker(shop())
+    node = consumer.app.control.mailbox.Node("default@web1", channel=consumer.connection.channel())
+    send(consumer.app)
+    cluster.has_alarm = True
+    with suppress(Endless):
+        node.reply("pong", "reply.celery.pidbox", "asker", "ticket")
+        return "sent"
+    return "hangs"
+
+
 def reply_in_an_alarm(cluster):
     """A worker's reply to a command, and then its send of a task, when an alarm has begun."""
     app, cluster.has_alarm = worker(shop()).app, True

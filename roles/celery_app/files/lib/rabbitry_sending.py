@@ -8,12 +8,15 @@ import socket
 import time
 from collections.abc import Container
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 from amqp import spec
 from amqp.exceptions import MessageNacked, RecoverableConnectionError
+from kombu import pools
 from kombu.exceptions import OperationalError
 from kombu.transport import pyamqp
+from kombu.utils.functional import lazy
 
 # Seconds for which a sender waits for RabbitMQ in an alarm, and between two attempts of a worker or beat.
 TIMEOUT, PAUSE = 5.0, 1.0
@@ -201,6 +204,11 @@ def wait_for_broker(app: Any) -> None:
             return usual(producer if is_own else Waiting(producer), *args, **options)
 
         return send_task_message
+
+    # Replies to commands would share the tasks' connections, and make the worker's own loop wait with them.
+    unconfirmed = partial(app.connection_for_write, transport_options={"confirm_publish": False})
+    app.control.mailbox._producer_pool = lazy(lambda: pools.producers[unconfirmed()])
+    vars(app.control.mailbox).pop("producer_pool", None)
 
     global waits
     waits, amqp._create_task_sender = True, create_waiting
