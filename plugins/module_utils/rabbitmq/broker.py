@@ -20,7 +20,8 @@ NODES = "/api/nodes?columns=name,running"
 # Without statistics the API lists a connection at once.
 CONNECTIONS = "/api/connections?disable_stats=true"
 # What a tool prints when its connection timed out although the node runs, and how often it is then started.
-BUSY, TOOL_ATTEMPTS = "up, 'rabbit' application running", 3
+# A cluster's node gives each step of a handshake two seconds, which a tool on a busy host can miss.
+BUSY, TOOL_ATTEMPTS = ("up, 'rabbit' application running", "succeeded but Erlang distribution failed"), 3
 # The stack's variables that are not called after the kind of their objects.
 VARIABLES = {"queues": "stack_extra_queues", "permissions": "stack_users", "topic_permissions": "stack_users"}
 # How many virtual hosts or queues one request makes. A busy broker needs up to a second for each.
@@ -221,7 +222,7 @@ class Broker:
         path = control if name == "rabbitmqctl" else control.with_name(name)
         for _ in range(TOOL_ATTEMPTS):
             status, output, errors = self._run([str(path), *words])
-            if not status or BUSY not in output + errors:
+            if not status or not any(words in output + errors for words in BUSY):
                 break
         self.api.close()
         if status:

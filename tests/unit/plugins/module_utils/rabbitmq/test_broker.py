@@ -157,6 +157,7 @@ UNREACHED = (
     "Error: unable to perform an operation on node 'rabbit@a'.\n  * connected to epmd (port 4369) on a\n"
 )
 BUSY = (69, "", f"{UNREACHED}  * node rabbit@a up, 'rabbit' application running\n")
+SLOW = (69, "", f"{UNREACHED}  * TCP connection succeeded but Erlang distribution failed \n")
 DOWN = (69, "", f"{UNREACHED}  * epmd reports: node 'rabbit' not running at all\n")
 
 
@@ -166,10 +167,10 @@ def with_tool_answers(answers: list[tuple[int, str, str]]) -> Broker:
 
 
 def test_a_tool_runs_again_when_a_running_node_was_too_busy_for_its_connection() -> None:
-    assert with_tool_answers([BUSY, BUSY, (0, "ok", "")]).tool("rabbitmqctl", "status") == "ok"
+    assert with_tool_answers([BUSY, SLOW, (0, "ok", "")]).tool("rabbitmqctl", "status") == "ok"
 
 
-@pytest.mark.parametrize("failures", [[DOWN], [BUSY] * 3])
+@pytest.mark.parametrize("failures", [[DOWN], [BUSY] * 3, [SLOW] * 3])
 def test_a_node_that_is_down_or_stays_busy_is_an_error(failures: list[tuple[int, str, str]]) -> None:
     answers = [*failures, (0, "ok", "")]
     with pytest.raises(BrokerError, match="`rabbitmqctl status` exited with status 69"):
