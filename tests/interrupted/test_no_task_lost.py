@@ -83,7 +83,7 @@ class Shop:
         self.inv("up")
 
     def outcome(self, prefix):
-        """(the accepted chains that have not ended, the tasks that have run twice), once no task waits."""
+        """(the accepted chains that have not ended, those with a repeated task), once no task waits."""
 
         def missing():
             return set(self.book("accepted", prefix)) - set(self.book("shipped", prefix))
@@ -97,7 +97,7 @@ class Shop:
             self.start_stream(f"{prefix}c", 1)
             wait_until(lambda: self.book("shipped", f"{prefix}c"), 120, "tasks flow", every=1)
         runs = Counter((book, name) for book in ("packed", "shipped") for name in self.book(book, prefix))
-        return missing(), [run for run, count in runs.items() if count > 1]
+        return missing(), sorted({name for (_, name), count in runs.items() if count > 1})
 
 
 @pytest.fixture(scope="module", params=STACKS)
@@ -161,9 +161,10 @@ def test_a_restart_of_a_server_loses_no_task(shop, server):
     with shop.stream(name):
         shop.host.run(["systemctl", "restart", server], seconds=240)
     missing, twice = shop.outcome(name)
-    # Redis forgets a task as it hands it over. A confirm or an acknowledgement may be on its way at the stop.
+    # Redis forgets a task as it hands it over. At the stop, the sender and each of the worker's processes may
+    # be waiting for a confirm.
     assert len(missing) <= (shop.broker == server == "redis-server")
-    assert len(twice) <= (PROCESSES if server == shop.broker else 0)
+    assert len(twice) <= (PROCESSES + 1 if server == shop.broker else 0)
 
 
 def test_a_retry_and_a_due_run_wait_until_the_broker_is_back(shop):
