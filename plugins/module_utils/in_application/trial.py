@@ -26,7 +26,6 @@ from .report import report_of
 from .settings import ignored_settings, old_settings
 from .stack_servers import ServerWatch
 from .startup import refused_settings
-from .task_writes import written_folders
 from .variables import OPENED
 from .writes import watch_writes, writes
 
@@ -76,7 +75,7 @@ def main(module: str, *words: str) -> None:
             "report": report,
             "left_behind": left_behind(app),
             "addresses": addresses,
-            "writes": {**writes(), "of_tasks": written_folders(app)},
+            "writes": writes(),
             "seconds": round(seconds, 1),
         }
     except (Exception, SystemExit) as error:

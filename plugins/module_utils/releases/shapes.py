@@ -38,7 +38,6 @@ class Writes(TypedDict, total=False):
     opened: list[str]
     folders: list[str]
     files: list[str]
-    of_tasks: dict[str, str]
     static: StaticFiles
     domain: str
 

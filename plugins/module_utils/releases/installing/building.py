@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import tempfile
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -78,27 +78,10 @@ class Build:
         if imported is None or is_due:
             imported = self._import(is_open=imported is None)
         self.done = [*marks, *self._collect(imported.writes.get("static") or {}, is_due)]
-        self.notes += self._read_only(imported.writes.get("of_tasks", {}))
         if self.has_written:
             # Services will import it sealed.
             return self.try_import()
         return imported
-
-    def _read_only(self, written: Mapping[str, str]) -> Iterator[dict[str, str]]:
-        """A warning for each folder that stays read-only, although the source of a task writes there."""
-        release = self.place.release.resolve()
-        left = {
-            name: task for name, task in written.items() if (release / name).resolve().is_relative_to(release)
-        }
-        named = data_folders.outermost(name for name in left if not data_folders.has_code(release / name))
-        line = f"celery_app_writable: [{', '.join([*self.steps.writable, *named])}]"
-        for name, task in sorted(left.items()):
-            has_code = data_folders.has_code(release / name)
-            place = "inside the project's folder" if name == "." else f"to `{name}`"
-            yield {
-                "message": f"the task {task} writes {place}, which is read-only in a release",
-                "hint": "let the task write below $RABBITRY_DATA" if has_code else line,
-            }
 
     def _import(self, *, is_open: bool) -> Imported:
         """Import the application as a test, and replace the paths that it writes to by links to its data

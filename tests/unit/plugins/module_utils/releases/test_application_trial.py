@@ -145,35 +145,3 @@ def test_a_handler_is_named_exactly_when_its_entry_is_missing(
     (tmp_path / "orders/tasks.py").write_text("from shop import app, sell\n" + included)
     report = tried(tmp_path, after="app.autodiscover_tasks(['orders'])\n" + own).report
     assert (bool(report["project"]["bad_entries"]), "sell" not in report["schedule"]) == (is_late, is_late)
-
-
-def test_the_folders_that_tasks_write_to_are_read_in_their_source(tmp_path: Path) -> None:
-    code = """
-import os
-from pathlib import Path
-BASE = Path(__file__).parent
-def keep(name): (BASE / "kept" / name).write_text("")
-def unused(): open("unused/x", "w")
-@app.task
-def work(name, picture, storage):
-    open(f"pictures/small_{name}", "w"), open("read/x"), open(name, "w"), open("/var/x/y", "a")
-    path = os.path.join("out", "pdf", name)
-    picture.save(path), storage.save("stored/x", picture), Path("logs", name).open("ab")
-    os.makedirs("made/" + name), keep(name), open("top.txt", mode="w")
-"""
-    written = tried(tmp_path, after=code).writes["of_tasks"]
-    assert written == dict.fromkeys([".", "kept", "logs", "made", "out/pdf", "pictures"], "`work` in shop.py")
-
-
-def test_a_written_path_may_begin_at_the_working_folder_or_the_module(tmp_path: Path) -> None:
-    code = """
-import os
-from pathlib import Path
-@app.task
-def work(name):
-    os.makedirs(os.path.join(os.getcwd(), "a")), (Path.cwd() / "b").mkdir()
-    os.mkdir(os.path.dirname(os.path.abspath(__file__)) + "/c")
-    (Path(__file__).resolve().parent / "d" / name).touch()
-    (Path.cwd().parent / "outside").mkdir(), (Path(name).parent / "unknown").mkdir()
-"""
-    assert sorted(tried(tmp_path, after=code).writes["of_tasks"]) == ["a", "b", "c", "d"]

@@ -9,7 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases import arc
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import install
 
-from tests.unit.shared.releases.build_host import HERE, TRIAL, Host, as_root, host
+from tests.unit.shared.releases.build_host import HERE, Host, as_root, host
 
 __all__ = ["host"]
 
@@ -248,17 +248,6 @@ def test_a_name_in_the_project_s_own_words_counts_if_the_variable_helps(host: Ho
     with pytest.raises(DeploymentError, match=r"must not be empty\.$") as error:
         host.up()
     assert "SITE_NAME" not in error.value.hint
-
-
-def test_a_folder_that_a_task_writes_to_gets_its_line(host: Host, monkeypatch: pytest.MonkeyPatch) -> None:
-    found = "{'of_tasks': {'pictures': '`small`', 'media/x': '`small`', '.': '`log`'}}"
-    monkeypatch.setattr(
-        "tests.unit.shared.releases.build_host.TRIAL",
-        TRIAL.replace("'writes': writes()", f"'writes': {found}"),
-    )
-    host.ships({"shop.py": "", "pictures/one.txt": ""})
-    hints = [note["hint"] for note in host.up(writable=["media"])["notes"] if note["hint"]]
-    assert hints == ["let the task write below $RABBITRY_DATA", "celery_app_writable: [media, pictures]"]
 
 
 @as_root
