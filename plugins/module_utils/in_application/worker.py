@@ -89,6 +89,8 @@ class Workers:
 
     def tasks(self, name: str) -> list[dict[str, Any]] | None:
         """The tasks that a worker runs or has reserved; None if it does not answer."""
+        from celery import VERSION
+
         # In this order: a task that begins between the questions is in both answers.
         reserved = self.ask(name, "reserved")
         active = None if reserved is None else self.ask(name, "active")
@@ -100,6 +102,7 @@ class Workers:
                 "name": task["name"],
                 "began": task.get("time_start"),
                 "limit": self.limit(task["name"]),
+                "may_have_ended": VERSION[:3] < (5, 6, 3) and bool(task.get("acknowledged")),
             }
             for task in {one["id"]: one for one in (*reserved, *active)}.values()
             if not self._has_ended(task["id"], task.get("time_start"))

@@ -98,6 +98,9 @@ class Drain:
                 last_active = time.time() if running else last_active
                 if awaited.isdisjoint(task.id for task in tasks) or time.time() - last_active > STALLED:
                     break
+                # A worker that shuts down waits only for the tasks that it really runs.
+                if waited > self.service.stop_timeout and {task.may_have_ended for task in running} == {True}:
+                    break
                 if running and self._may_kill(running):
                     return self._kill(running)
                 if waited > LONG:

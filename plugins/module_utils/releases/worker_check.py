@@ -67,13 +67,15 @@ def is_program(service: Service) -> bool:
 @dataclass(frozen=True)
 class Task:
     """A task that a worker runs or has reserved. `began` is its start time, None while it is only reserved;
-    `limit` is its time limit in seconds, or 0.
+    `limit` is its time limit in seconds, or 0. It `may_have_ended` if its Celery can list a task for ever,
+    and a shutdown would not make the broker deliver it again.
     """
 
     id: str
     name: str
     began: float | None = None
     limit: float = 0
+    may_have_ended: bool = False
 
 
 @dataclass(frozen=True)

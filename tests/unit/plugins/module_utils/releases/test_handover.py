@@ -164,6 +164,15 @@ def test_a_countdown_task_that_begins_during_the_wait_is_not_left_to_the_supervi
     assert (clock.signals, machine.runs["one"]) == ([signal.SIGTERM], [[]])
 
 
+def test_a_worker_that_may_only_list_its_tasks_is_told_to_exit_after_its_stop_timeout(
+    machine: Machine, clock
+) -> None:
+    listed, began = Task("1", "shop.export", time.time() - 100, may_have_ended=True), clock.now
+    machine.holds, machine.runs = {"one": [[listed]] * 1000 + [[]]}, {"one": [[listed]] * 100 + [[]]}
+    machine.rollout().put(B, "workers")
+    assert (clock.signals, machine.runs["one"]) == ([signal.SIGTERM], [[]]) and 230 < clock.now - began < 240
+
+
 def test_a_worker_that_cannot_be_asked_is_awaited_by_its_record_also_while_redis_is_away(
     machine: Machine, clock
 ) -> None:

@@ -21,3 +21,16 @@ def test_only_a_final_result_ends_a_listed_task(monkeypatch, state, stored_after
     meta = {"status": state, "result": None, "date_done": datetime.fromtimestamp(began + stored_after, UTC)}
     monkeypatch.setattr(app.backend, "get_task_meta", lambda _: meta)
     assert Workers._has_ended(SimpleNamespace(app=app), "one", began) is not is_running
+
+
+@pytest.mark.parametrize(
+    ("version", "acknowledged", "may_have_ended"),
+    [((5, 3, 6), True, True), ((5, 3, 6), False, False), ((5, 6, 3), True, False)],
+)
+def test_without_a_result_the_list_of_an_older_celery_is_in_doubt(
+    monkeypatch, version, acknowledged, may_have_ended
+):
+    monkeypatch.setattr("celery.VERSION", version)
+    listed = {"id": "one", "name": "shop.export", "time_start": 5.0, "acknowledged": acknowledged}
+    workers = SimpleNamespace(ask=lambda *_: [listed], limit=lambda _: 0, _has_ended=lambda *_: False)
+    assert Workers.tasks(workers, "one")[0]["may_have_ended"] is may_have_ended
