@@ -165,7 +165,8 @@ class Drain:
     def _logged(self) -> list[Task]:
         """The tasks that the log shows as received and not ended, for a worker without a record."""
         last = {found[2]: found for line in self.process.log() if (found := RECEIVED.search(line))}
-        return [Task(found[2], found[1], self.began) for found in last.values() if found[3] == "received"]
+        received = (found for found in last.values() if found[3] == "received")
+        return [Task(found[2], found[1], self.began, self.remote.limit(found[1])) for found in received]
 
     def _limit(self, task: Task) -> float:
         """The seconds after its start from which a task may be killed."""

@@ -46,6 +46,7 @@ class Machine:
         # {worker: what its record says at each look}, and the tasks' seconds after which a run hangs.
         self.runs: dict[str, list[list[Task] | None]] = {}
         self.usual: dict[str, float] = {}
+        self.limits: dict[str, float] = {}
         self.home.mkdir()
         for pair in (A, B, C):
             self.build(pair)
@@ -100,6 +101,9 @@ class Machine:
     def recorded(self, service: Service) -> list[Task] | None:
         answers = self.runs.get(service.name, [None])
         return answers.pop(0) if len(answers) > 1 else answers[0]
+
+    def limit(self, task: str) -> float:
+        return self.limits.get(task, 0)
 
     def hangs_after(self) -> dict[str, float]:
         return self.usual

@@ -191,6 +191,15 @@ def test_without_a_record_its_log_says_what_it_runs(machine: Machine, clock, mon
     assert clock.signals == [signal.SIGTERM] and "finished the task `shop.export` (2);" in clock.notes[0]
 
 
+def test_a_task_that_only_the_log_names_keeps_its_time_limit(machine: Machine, clock, monkeypatch) -> None:
+    monkeypatch.setattr(machine.hand, "log", lambda *_: ["Task shop.export[2] received"])
+    machine.holds, machine.runs = {"one": [None]}, {"one": [None] * 100 + [[]]}
+    machine.limits = {"shop.export": 60}
+    machine.rollout().put(B, "workers")
+    (killed,) = machine.handover.killed
+    assert 0 < killed.seconds - (60 + drain.AFTER_LIMIT) < 3
+
+
 def test_a_worker_that_hangs_without_a_task_is_killed_after_its_stop_timeout(machine: Machine, clock) -> None:
     machine.holds, machine.runs = {"one": [None]}, {"one": [[]] * 100}
     machine.rollout().put(B, "workers")
