@@ -14,7 +14,7 @@ from .. import repair
 from ..commands import words_of
 from ..error import DeploymentError, ServersNeededError
 from ..import_check import import_check, trial_words
-from ..origin import ANY_COMMIT, SHORT, origin_of
+from ..origin import ANY_COMMIT, SHORT, stored
 from ..refusals import ALL, refuse_addresses, refuse_development
 from ..side_by_side import VersionedDirectory, target
 
@@ -86,7 +86,7 @@ def try_in_use(
                 params["user"],
                 params["environment_file"],
             )
-            imported, origin = import_check(params["module"], *place, words), origin_of(params.get("origin"))
+            imported, origin = import_check(params["module"], *place, words), stored(home, digest)
             refuse_development(params["module"], imported.development, params["allow_development"], origin)
             refuse_addresses(params["module"], imported.addresses)
     except ServersNeededError:

@@ -5,8 +5,11 @@ from __future__ import annotations
 import sys
 
 import pytest
+from ansible_collections.rabbitry.stack.plugins.module_utils.arguments.release import ARGUMENTS
+from ansible_collections.rabbitry.stack.plugins.module_utils.arguments.spec import defaults
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error import DeploymentError
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.import_check import import_check
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing import in_use
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.installing.missing_variables import (
     import_naming_missing_variables,
 )
@@ -95,3 +98,13 @@ def test_a_release_that_runs_already_is_judged_and_stays(home):
         home.converge(allow_development=[])
     assert "stack_app_allow_development: [DEBUG]" in caught.value.hint
     assert not home.converge(allow_development=["DEBUG"])["changed"] and home.leads("current") == running
+
+
+def test_a_kept_release_is_judged_by_its_own_origin(home, monkeypatch):
+    home.development = [{"name": "SECRET_KEY", "mode": "", "files": ["local_settings.py"]}]
+    home.converge(origin={"commit": "a", "ignored": ["local_settings.py"]})
+    monkeypatch.setattr(in_use, "import_check", home.imported)
+    # A run that keeps the release has no source, and so no origin of one.
+    kept = {**defaults(ARGUMENTS), "home": str(home.path), "module": "shop", "user": "", "origin": {}}
+    in_use.try_in_use({**kept, "allow_development": []}, check=False)
+    assert len(home.asked) == 2
