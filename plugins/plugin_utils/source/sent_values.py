@@ -12,8 +12,9 @@ from ..stack.apps import variable_of
 from . import development_values, dotenv_databases
 from .application import Application
 
+# Whole words only, and only options between `flask` and `run`: a project has commands and files of its own.
 DEVELOPMENT_SERVER = re.compile(
-    r"\b(runserver)(?:_plus)?\b|(?<![\w-])(flask) (?:.* )?(run)\b|\b(fastapi dev)\b"
+    r"(?<![\w-])(?:(runserver)(?:_plus)?|(flask)(?: -\S+(?: [^\s-]\S*)?)* (run)|(fastapi dev))(?![\w.:-])"
 )
 
 

@@ -113,6 +113,12 @@ def test_the_file_that_flask_loads_by_itself_counts_too(tmp_path, file, is_loade
         ("fastapi run shop.py", False),
         ("gunicorn run:app", False),
         ("flask consume --dry-run", False),
+        ("sh -c 'flask db upgrade && venv/bin/flask -A shop --debug run'", True),
+        ("python manage.py runserver_plus", True),
+        ("flask run-scheduler", False),
+        ("flask --app shop jobs run", False),
+        ("gunicorn runserver:app", False),
+        ("python runserver.py", False),
     ],
 )
 def test_a_web_server_for_development_is_refused_unless_it_is_allowed(tmp_path, command, is_refused):
