@@ -117,9 +117,9 @@ class WayBack:
 
     def _go_back(self, faults: Sequence[ServiceFault], restart: Restart) -> dict[str, str]:
         """Returns {service that works again: the hint that names what to correct, if that is known}."""
-        known = self._services()
+        servers = [name for name, service in self._services().items() if order.is_server(service)]
         # A server that is only slow goes on starting.
-        faults = [one for one in faults if one.has_exited or not order.is_server(known[one.service])]
+        faults = [one for one in faults if one.has_exited or one.service not in servers]
         failed = {fault.service: fault for fault in faults}
         harmful = [one for one in Earlier.all(self.root) if self._has_harmed(one, failed)]
         undone: list[Earlier] = []

@@ -7,6 +7,7 @@ import time
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.records import seal
@@ -16,13 +17,16 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.releases.error impo
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.history import History, Release
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rolling import Rolling
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.rollout import Rollout
+from ansible_collections.rabbitry.stack.plugins.module_utils.releases.trial import TasksFail
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.worker_check import (
     Application,
     Lack,
+    Task,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.converge import Converge
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.description import Service
 from ansible_collections.rabbitry.stack.plugins.module_utils.services.put_back import RUNS_AGAIN, WayBack
+from ansible_collections.rabbitry.stack.plugins.module_utils.services.readiness import ServiceFault
 
 from tests.unit.shared.hosts.fake_supervisor import FakeSupervisor
 from tests.unit.shared.releases.rollout_machine import SEAL, A, B, Machine
@@ -328,3 +332,15 @@ def test_up_returns_to_the_release_and_the_options_that_worked(machine, monkeypa
     again = machine.rollout(by="up")
     assert again.services("workers") == [one, two] and not again.predict(A, "workers")
     assert not History(machine.home).refused
+
+
+def test_up_names_both_faults_if_tasks_fail_on_a_temporary_worker_and_nothing_works(machine: Machine) -> None:
+    def watch(service: Service) -> None:
+        raise TasksFail("they fail", ServiceFault("its tasks fail", service=service.name))
+
+    machine.holds = {"one": [[Task("1", "shop.export", time.time() - 100)], []]}
+    machine.lacks = lambda _, release: Lack("is ill") if release == "a" else None
+    attempt = machine.rollout(by="up")
+    attempt.trial = Mock(watch=watch)
+    machine.hand.set("two", state="failed", pid=0)
+    assert "its tasks fail; the previous release does not work either" in refused(attempt, B).message
