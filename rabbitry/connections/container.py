@@ -8,6 +8,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import handover
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import waiting_note
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
@@ -20,6 +21,7 @@ from rabbitry.connections.local import Local
 from rabbitry.containers import docker
 from rabbitry.controller import programs
 from rabbitry.errors import Fault, StackError
+from rabbitry.installation import PRODUCT
 from rabbitry.stack.model import BROKER, App, Endpoint
 
 if TYPE_CHECKING:
@@ -61,17 +63,13 @@ class Container(Local):
 
     def _restart_worker(self, name: str, *, only_wait: bool) -> list[Fault]:
         own, notes = [str(one.name) for one in self._containers([name]).values()], []
+        waiting, file = waiting_note(self.environment.state), PRODUCT / "compose/compose.yaml"
+        compose = Compose(str(file), str(waiting.with_name(".env")), docker.project(self.environment))
         if not only_wait:
-            notes += [
-                note for one in own for note in handover.finish(one, waiting_note(self.environment.state))
-            ]
+            notes += [note for one in own for note in handover.finish(one, waiting, compose.argv())]
             self.restart(name)
         docker.wait_until_healthy(self.environment, name)
-        notes += [
-            note
-            for one in own
-            for note in handover.remove_temporary(one, waiting_note(self.environment.state))
-        ]
+        notes += [note for one in own for note in handover.remove_temporary(one, waiting)]
         return [Fault(note["message"], note["hint"]) for note in notes]
 
     def _finish_tasks(self, name: str, *, stops: bool) -> list[dict[str, str]]:

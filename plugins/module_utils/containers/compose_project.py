@@ -136,7 +136,7 @@ class Compose:
         outdated = {one.service for one in workers if checksums.get(one.service, one.hash) != one.hash}
         for one in sorted(workers, key=lambda one: one.service.endswith(MORE)):
             if one.service.removesuffix(MORE) in outdated:
-                self.notes.extend(handover.finish(one.name, note))
+                self.notes.extend(handover.finish(one.name, note, self.argv()))
                 # The additional ones are replaced together with the other services.
                 if not one.service.endswith(MORE):
                     self.run("up", "--detach", "--no-deps", one.service, seconds=RESTART_SECONDS)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 
@@ -39,9 +39,12 @@ def drain_of(name: str, note: Path, cover: Callable[[], None] | None = None) -> 
     )
 
 
-def finish(name: str, note: Path) -> list[dict[str, str]]:
-    """Return when the container `name` may be replaced; the list has a warning if it had to be killed."""
-    cover = None if name.endswith(TEMPORARY) else partial(_start_temporary, name)
+def finish(name: str, note: Path, compose: Sequence[str] = ()) -> list[dict[str, str]]:
+    """Return when the container `name` may be replaced; the list has a warning if it had to be killed.
+
+    With the project's command `compose`, a temporary container stands in if that takes long.
+    """
+    cover = partial(_start_temporary, name, compose) if compose else None
     if not (drain := drain_of(name, note, cover)):
         return []
     killed = drain.finish(gives_back=True)
@@ -57,13 +60,9 @@ def remove_temporary(name: str, note: Path) -> list[dict[str, str]]:
     return notes
 
 
-def _start_temporary(name: str) -> None:
+def _start_temporary(name: str, compose: Sequence[str]) -> None:
     """Start a container as compose would now make `name`. An interrupted run may have left one running."""
-    labels = json.loads(run(["docker", "inspect", "--format={{json .Config.Labels}}", name]))
-    file, env_file = (
-        labels[f"com.docker.compose.project.{key}"] for key in ("config_files", "environment_file")
-    )
-    compose, service = ["docker", "compose", "--env-file", env_file, "--file", file], labels[SERVICE]
+    service = json.loads(run(["docker", "inspect", "--format={{json .Config.Labels}}", name]))[SERVICE]
     declared = json.loads(run([*compose, "config", "--format=json", service]))["services"][service]
     words = [word.replace("$$", "$") for word in declared["command"]]
     node = words.index("-n") + 1

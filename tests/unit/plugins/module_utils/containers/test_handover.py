@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import compose_project, handover
@@ -34,7 +35,7 @@ def test_only_outdated_workers_finish_and_their_temporary_ones_go_last(
     monkeypatch.setattr(Compose, "containers", lambda _: every)
     monkeypatch.setattr(Compose, "hashes", lambda _: {WORKER: "new", OTHER: "old", "stack-beat": "new"})
     monkeypatch.setattr(compose_project, "run", lambda argv, _: steps.append(f"up {argv[-1]}"))
-    monkeypatch.setattr(handover, "finish", lambda name, _: steps.append(f"finish {name}") or [])
+    monkeypatch.setattr(handover, "finish", lambda name, *_: steps.append(f"finish {name}") or [])
     monkeypatch.setattr(
         handover, "remove_temporary", lambda name, _: steps.append(f"remove beside {name}") or []
     )
@@ -42,15 +43,18 @@ def test_only_outdated_workers_finish_and_their_temporary_ones_go_last(
     assert steps == expected
 
 
-def test_a_temporary_container_has_a_node_name_of_its_own(monkeypatch):
-    labels = {f"com.docker.compose.project.{key}": key for key in ("config_files", "environment_file")}
+def test_a_temporary_container_is_made_by_the_files_of_this_run_with_its_own_node_name(tmp_path, monkeypatch):
+    def drain_of(name, note, cover):
+        return SimpleNamespace(finish=lambda **_: cover(), remote=SimpleNamespace(end=lambda: None))
+
     command = ["celery", "worker", "-n", "default@%h", "--logfile=$$HOME"]
-    answers = [
-        json.dumps(labels | {SERVICE: WORKER}),
-        json.dumps({"services": {WORKER: {"command": command}}}),
-        "",
-    ]
-    calls = []
+    # Plain `docker compose up` leaves no label with an .env file, and an upgrade removes the compose file.
+    answers = [json.dumps({SERVICE: WORKER}), json.dumps({"services": {WORKER: {"command": command}}}), ""]
+    calls, compose = [], Compose("compose.yaml", str(tmp_path / ".env"), "rabbitry-local")
+    monkeypatch.setattr(handover, "drain_of", drain_of)
     monkeypatch.setattr(handover, "run", lambda argv, **_: calls.append(argv) or answers.pop(0))
-    handover._start_temporary(f"{WORKER}-1")
+    monkeypatch.setattr(Compose, "hashes", lambda _: {WORKER: "new"})
+    monkeypatch.setattr(Compose, "run", lambda *_, **__: "")
+    compose._replace_workers([running(WORKER)], tmp_path / "waiting")
+    assert calls[-1][: len(compose.argv("run"))] == compose.argv("run")
     assert calls[-1][-6:] == [WORKER, "celery", "worker", "-n", "default.temporary@%h", "--logfile=$HOME"]
