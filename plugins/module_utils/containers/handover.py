@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
@@ -11,7 +12,7 @@ from ..host.layout import TEMPORARY
 from ..releases.drain import Drain, Process
 from ..releases.worker_check import Application, Remote, is_worker, option_value, temporary_node
 from ..services.description import Service
-from .docker_cli import SERVICE, container, run
+from .docker_cli import SERVICE, DockerError, container, run
 
 
 def drain_of(name: str, note: Path, cover: Callable[[], None] | None = None) -> Drain | None:
@@ -63,9 +64,11 @@ def remove_temporary(name: str, note: Path) -> list[dict[str, str]]:
 def _start_temporary(name: str, compose: Sequence[str]) -> None:
     """Start a container as compose would now make `name`. An interrupted run may have left one running."""
     service = json.loads(run(["docker", "inspect", "--format={{json .Config.Labels}}", name]))[SERVICE]
-    declared = json.loads(run([*compose, "config", "--format=json", service]))["services"][service]
-    words = [word.replace("$$", "$") for word in declared["command"]]
-    node = words.index("-n") + 1
-    words[node] = temporary_node(words[node])
-    options = ["--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}"]
-    run([*compose, "run", *options, service, *words], failing=True)
+    # Without it, new tasks only wait.
+    with suppress(DockerError):
+        declared = json.loads(run([*compose, "config", "--format=json", service]))["services"][service]
+        words = [word.replace("$$", "$") for word in declared["command"]]
+        node = words.index("-n") + 1
+        words[node] = temporary_node(words[node])
+        options = ["--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}"]
+        run([*compose, "run", *options, service, *words])

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import json
 from types import SimpleNamespace
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import compose_project, handover
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
-from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import SERVICE, container
+from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import (
+    SERVICE,
+    DockerError,
+    container,
+)
 
 WORKER, OTHER = "stack-worker-default", "stack-worker-mail"
 
@@ -58,3 +63,10 @@ def test_a_temporary_container_is_made_by_the_files_of_this_run_with_its_own_nod
     compose._replace_workers([running(WORKER)], tmp_path / "waiting")
     assert calls[-1][: len(compose.argv("run"))] == compose.argv("run")
     assert calls[-1][-6:] == [WORKER, "celery", "worker", "-n", "default.temporary@%h", "--logfile=$HOME"]
+
+
+def test_a_temporary_container_that_cannot_be_described_stops_nothing(monkeypatch):
+    run = Mock(side_effect=[json.dumps({SERVICE: WORKER}), DockerError("program.yaml: no such file")])
+    monkeypatch.setattr(handover, "run", run)
+    handover._start_temporary(f"{WORKER}-1", ["docker", "compose"])
+    assert run.call_count == 2
