@@ -175,7 +175,7 @@ def converge(params: dict[str, Any], check: bool) -> dict[str, Any]:
     began = time.time()
     complete = dict.fromkeys(filter(None, [repair.in_use(environments), digest if built else ""]))
     # One of the recipe that is not `built` is removed below.
-    damage = {other: rebuild.damage(environments, other) for other in complete if built or other != digest}
+    damage = {other: repair.damage(environments, other) for other in complete if built or other != digest}
     changed = not built or any(damage.values())
     result: dict[str, Any] = {
         "changed": changed,

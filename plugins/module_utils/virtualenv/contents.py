@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import csv
-from base64 import urlsafe_b64decode
 from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path
 
 from ..host import files
-from ..releases import manifest
-from ..releases.manifest import Difference, Manifest
-from . import requirements
+from ..releases.manifest import Manifest
 
 BLOCK = 4096
 SITE = "lib/python3*/site-packages"
@@ -28,28 +25,6 @@ def added(environment: Path, recorded: Manifest) -> list[Path]:
     """Packages and modules that were put into an environment after it was built."""
     found = (path for path in environment.glob(f"{SITE}/*") if path.name.endswith(PACKAGES))
     return sorted(path for path in found if str(path.relative_to(environment)) not in recorded.items)
-
-
-def by_own_records(environment: Path) -> list[Difference]:
-    """Find the changed and missing files and packages of a virtual environment that has no manifest, by its
-    lock file and by each package's RECORD.
-    """
-    # Two packages may bring the same file, and the one that was installed last counts.
-    checksums: dict[str, set[str]] = {}
-    for _, name, checksum in _records(environment):
-        checksums.setdefault(name, set()).add(checksum)
-    found = []
-    for name, allowed in checksums.items():
-        if not (environment / name).is_file():
-            found.append(Difference(name, manifest.GONE))
-        elif manifest.item_at((environment / name).resolve()).content not in allowed:
-            found.append(Difference(name, manifest.CHANGED))
-    for line in requirements.unmet(
-        requirements.lines(lock_text(environment)), requirements.installed(environment)
-    ):
-        if not line.marker:
-            found.append(Difference(f"{line.name}=={line.version}", manifest.GONE))
-    return sorted(found)
 
 
 def truncated(environment: Path) -> list[str]:
@@ -71,7 +46,11 @@ def truncated(environment: Path) -> list[str]:
 
 def owners(environment: Path, names: set[str]) -> list[str]:
     """The packages that have brought these files."""
-    return sorted({package for package, name, _ in _records(environment) if name in names})
+    return sorted(
+        package
+        for site, package, rows in _rows(environment)
+        if any(normpath(site.relative_to(environment) / row[0]) in names for row in rows)
+    )
 
 
 def _rows(environment: Path) -> Iterator[tuple[Path, str, list[list[str]]]]:
@@ -79,15 +58,3 @@ def _rows(environment: Path) -> Iterator[tuple[Path, str, list[list[str]]]]:
     for record in environment.glob(f"{SITE}/*.dist-info/RECORD"):
         rows = csv.reader(record.read_text(encoding="utf-8", errors="replace").splitlines())
         yield record.parents[1], record.parent.name.partition("-")[0], list(filter(None, rows))
-
-
-def _records(environment: Path) -> Iterator[tuple[str, str, str]]:
-    """(package, path in the environment, SHA-256) of each installed file that has a checksum."""
-    for folder, package, rows in _rows(environment):
-        site = folder.relative_to(environment)
-        for row in rows:
-            if len(row) == 3 and row[1].startswith("sha256=") and "__pycache__" not in row[0]:
-                text = row[1].removeprefix("sha256=").rstrip("=")
-                # Some build tools write the checksum in hexadecimal digits.
-                checksum = text if len(text) != 43 else urlsafe_b64decode(f"{text}=").hex()
-                yield package, normpath(site / row[0]), checksum

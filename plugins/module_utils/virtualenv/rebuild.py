@@ -16,13 +16,6 @@ from . import build, contents, kept, pythons, uv
 from .build import Recipe
 
 
-def damage(environments: VersionedDirectory, digest: str) -> list[Difference]:
-    """The changed and missing files of a complete environment, also of one that Rabbitry 1.0.0 has built."""
-    if Manifest.read(environments.records(digest)) is None:
-        return contents.by_own_records(environments.path(digest))
-    return repair.damage(environments, digest)
-
-
 def confirm(environments: VersionedDirectory, digest: str, began: float, ledger: Ledger) -> None:
     """Record in its manifest that the virtual environment `digest` had no changed files at the time
     `began`.

@@ -103,7 +103,6 @@ def edit(home: Home) -> None:
     shutil.rmtree(home.package / "__pycache__")
 
 
-@pytest.mark.parametrize("has_records", [True, False], ids=["today", "1.0.0"])
 @pytest.mark.parametrize(
     "change",
     [
@@ -114,12 +113,9 @@ def edit(home: Home) -> None:
     ],
     ids=["edited", "moved", "uninstalled", "upgraded"],
 )
-def test_a_package_comes_back_in_its_version(home: Home, change: Any, has_records: bool) -> None:
+def test_a_package_comes_back_in_its_version(home: Home, change: Any) -> None:
     change(home)
-    if has_records:
-        assert ["rates" in why for why in home.drifts()] == [True]
-    else:
-        shutil.rmtree(home.link.parent / "repair")
+    assert ["rates" in why for why in home.drifts()] == [True]
     assert home.converge(check=True)["changed"]
     answer = home.converge()
     assert answer["changed"] and "rates" in answer["notes"][0]["message"]
