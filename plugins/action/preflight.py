@@ -58,15 +58,11 @@ load = partial(yaml.load, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))
 
 class ActionModule(ModuleRunner):
     """Checks the inventory and a host before anything is changed, and decides which roles must run there.
-
-    Arguments: `env` (by default `stack_env`), `full` (the roles must run even if nothing has changed),
-    `only` (the hosts on which roles may run), `deploys` (the application of which only the source may have
-    changed since the last run), `rebuilds` (the broker need not be able to open its existing data),
-    `upgrades` (packages get the newest versions in the host's repositories), and `alone` (other hosts may not
-    exist any more).
+    The module `preflight` documents the arguments.
 
     Fails with a list of all `faults` of the inventory and the host. Otherwise returns `stale` (whether the
-    roles must run), `why`, `digest`, `notes`, and the host's facts as `ansible_facts.rabbitry`.
+    roles must run), `why`, `digest` (for the module `seal`), `notes`, `remarks` on the releases that are
+    replaced, and the host's facts as `ansible_facts.rabbitry`.
     """
 
     def run(self, tmp: str | None = None, task_vars: Vars | None = None) -> Vars:

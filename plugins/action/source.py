@@ -24,7 +24,7 @@ RUN = C.DEFAULT_LOCAL_TMP
 
 class ActionModule(Action):
     """Fetches an application's source to the controller, and returns what a host has to install. The module
-    `source` documents the arguments and the result.
+    `source` documents the arguments. The result has the options of the modules `venv` and `release`.
 
     Does not connect to the host.
     """

@@ -62,33 +62,4 @@ options:
     default: false
 """
 
-RETURN = r"""
-faults:
-  description: Everything that is wrong, each with C(message) and C(hint).
-  returned: failed
-  type: list
-  elements: dict
-notes:
-  description: Remarks that do not stop the run, each a sentence, or a C(message) with a C(hint).
-  returned: always
-  type: list
-  elements: raw
-remarks:
-  description: Lines on the releases that are replaced, and on the files in them that git ignores.
-  returned: success
-  type: list
-  elements: str
-stale:
-  description: Whether the roles must run on the host; also C(ansible_facts.rabbitry.stale).
-  returned: success
-  type: bool
-why:
-  description: The reasons why the roles must run, a sentence each.
-  returned: success
-  type: list
-  elements: str
-digest:
-  description: Checksum of everything that decides the result of the roles, for M(rabbitry.stack.seal).
-  returned: success
-  type: str
-"""
+RETURN = r""" # """

@@ -20,7 +20,7 @@ description:
   - With O(owners) only the services, files, releases, environments, directories of data and empty directories
     in these ledgers are removed, for a host whose stack stays. Packages, accounts, and other directories with
     content are kept.
-  - Check mode returns the plan.
+  - Returns the fields of C(UninstallReport), which in check mode are the plan.
 options:
   owners:
     description: Names of the ledgers to undo, such as C(celery_worker-shop). Without it everything is
@@ -49,30 +49,6 @@ attributes:
 """
 
 RETURN = r"""
-removed:
-  description: What was removed, in this order, as C({kind, name}).
-  type: list
-  elements: dict
-  returned: always
-restored:
-  description: What got its former content back, as C({kind, name}).
-  type: list
-  elements: dict
-  returned: always
-kept:
-  description:
-    - What was kept, as C({kind, name, why}).
-    - What would have been removed, had nobody else used it, also has C(for_others).
-  type: list
-  elements: dict
-  returned: always
-data:
-  description:
-    - The applications' data directories that were not empty, as C({name, files, bytes, to}). C(to) is where
-      the directory is now, and empty for a deleted one.
-  type: list
-  elements: dict
-  returned: always
 remarks:
   description: Lines for the user that name what was removed, and whose it was.
   type: list
@@ -82,11 +58,6 @@ env:
   description: The environment whose stack the host had; empty if no run was ever completed there.
   type: str
   returned: success
-log:
-  description: Last lines of the package manager's log.
-  type: list
-  elements: str
-  returned: failure
 """
 
 from contextlib import suppress
