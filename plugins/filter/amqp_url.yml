@@ -1,4 +1,3 @@
-# Written by `./inv render` from the function.
 DOCUMENTATION:
   name: amqp_url
   author: The Rabbitry contributors

@@ -17,7 +17,6 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.rabbitmq.upgrades i
 from rabbitry import report
 from rabbitry.contributing import (
     command_page,
-    filters,
     inventory_variables,
     module_arguments,
     ports,
@@ -86,8 +85,7 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
         wanted[root / inventory_variables.PAGE] = inventory_variables.page()
         wanted[root / command_page.PAGE] = command_page.page()
         wanted |= (
-            filters.pages(root)
-            | module_arguments.files(root)
+            module_arguments.files(root)
             | settings.files(root)
             | settings.role_specs(root)
             | role_defaults.files(root)
