@@ -14,36 +14,13 @@ from rabbitry.installation import CALL, PRODUCT
 PAGE = "docs/reference/commands.md"
 # Imported by its name: it knows the command that writes the page.
 TASKS = "rabbitry.tasks"
-HEAD = """# Commands
-
-<!-- Written by `./inv render` from rabbitry/tasks.py and the commands' docstrings; edit those. -->
-
-To see a command's section of this page in the terminal, add `--help` to the command.
-[How Rabbitry works](../how-it-works.md) explains the terms. Commands that work on a stack also accept
-these options:
-
-"""
-COMPLETION = r"""
-## Tab completion
-
-Add one line to your shell's startup file:
-
-| shell | line |
-| --- | --- |
-| bash | `eval "$(rabbitry --print-completion-script=bash)"` |
-| zsh | `eval "$(rabbitry --print-completion-script=zsh)"` |
-| fish | `rabbitry --print-completion-script=fish \| source` |
-
-Tab then completes commands, options, environments, hosts, services, queues and task names. It contacts
-no host, so the task names are those that the last `up`, `deploy` or `call` saved.
-"""
 
 
 def page() -> str:
-    """Return the text of the page, which lists each command with its options."""
+    """Return the common options, and then each command with its own."""
     commands = [one for one in vars(importlib.import_module(TASKS)).values() if isinstance(one, Command)]
     common = {line["help"] for line in OPTION.finditer(CHOOSING + WITHOUT + ALL)}
-    head = HEAD + _options(OPTION.finditer(CHOOSING))
+    head = _options(OPTION.finditer(CHOOSING))
     for line in OPTION.finditer(WITHOUT + ALL):
         names = [one.name for one in commands if line["help"] in one.option_help.values()]
         head += f"- `--{line['name']}`: {line['help']} (only for {listed(names)})\n"
@@ -53,7 +30,7 @@ def page() -> str:
         text += f"\n## {name.replace('_', '-')}\n\n{OPTION.sub('', command.text).strip()}\n"
         text += f"\n{_options(own)}" if own else ""
         text += _smoke_checks() if name == "smoke" else ""
-    return head + CALL.sub("rabbitry", text) + COMPLETION
+    return head + CALL.sub("rabbitry", text)
 
 
 def _smoke_checks() -> str:

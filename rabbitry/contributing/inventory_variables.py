@@ -10,7 +10,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.plan.projects impor
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys import DECISIONS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.broker import OBJECTS
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.forms import FORMS
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import MODEL, Option
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.option import Option
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.setting import Setting
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.stack import CHAPTERS
 
@@ -29,38 +29,15 @@ TYPES = {
 }
 PATH = re.compile(r"(?<![\w/])(?:docs|roles)/[\w/-]+\.md")
 GENERATED = "generated"
-SHARED = "projects.md#several-projects-on-one-machine"
-HEAD = f"""# Variables
-
-<!-- Written by `./inv render` from plugins/plugin_utils/schema/; edit that. -->
-
-You configure a stack with these YAML variables. After you change one, run `rabbitry up`. If a
-value is invalid, `up` stops before it changes anything.
-
-Write a variable under `vars` in `.rabbitry/ENV.yml`, or for `local` in [that stack's folder]({SHARED}).
-One that is marked `settings.yml` belongs into that file, and an environment's file can override it.
-One that is marked "vault" belongs into [the file for secrets](../tls.md#keep-your-own-secrets), where
-`secret_environment` also adds secret variables to `stack_app_environment`.
-
-If you use a [team's folder](../team.md), set all variables in `inventory/group_vars/` instead.
-For each group or host, Ansible reads only the first of `NAME` (a file or a folder), `NAME.yml`,
-`NAME.yaml` and `NAME.json`. Commands write into that one, and `up` warns of the others.
-
-A variable without a default is empty. Options in bold are required.
-Where a default is "computed", [stack.yml](../../{MODEL}) shows how Rabbitry computes it.
-
-In an environment's file, you can also set the variables of Rabbitry's Ansible roles, such as
-`rabbitmq_settings` and `redis_max_memory`. [Each role's README](ansible.md#one-role-alone) lists them.
-"""
 
 
 def page() -> str:
-    """Return the text of the page, which lists the variables by their chapters."""
+    """Return the variables by their chapters."""
     text = ""
     for chapter in CHAPTERS:
         text += "\n\n".join(filter(None, (f"\n## {chapter.title}", chapter.introduction))) + "\n"
         text += "".join(_section(name, setting) for name, setting in chapter.settings.items())
-    return HEAD + PATH.sub(_link, text).replace("./inv ", "rabbitry ")
+    return PATH.sub(_link, text).replace("./inv ", "rabbitry ")
 
 
 def _link(path: re.Match[str]) -> str:

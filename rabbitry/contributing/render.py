@@ -32,23 +32,6 @@ START, END = "<!-- spec:start -->", "<!-- spec:end -->"
 TABLE, RELEASES = "plugins/plugin_utils/supported.json", "docs/reference/supported-releases.md"
 ERLANG = "troubleshooting/rabbitmq/erlang_incompatible/README.md"
 STATES = {"expected": "expected to work"}
-OTHER_SYSTEMS = """## Python
-
-In a clone of Rabbitry's repository, `./inv` uses `python3` if its version is supported. Otherwise it looks
-for a supported `python3.N` on `PATH`, in `/opt/homebrew/bin` and in `~/.local/bin`.
-
-On each host, Ansible first looks for a supported `python3.N`, unless you name an interpreter in
-`ansible_python_interpreter`. If no supported Python is found, the error message says how to install one.
-
-## Derived systems and WSL
-
-Rabbitry treats a distribution that is derived from Debian, Ubuntu, RHEL or Fedora like its base system,
-which it reads from `ID_LIKE` in `/etc/os-release`. For example, it treats Linux Mint 22 like Ubuntu 24.04.
-Amazon Linux 2023 is checked like RHEL 9, but gets RHEL 10's package names. None of them is tested.
-
-Under WSL, the entry for the installed Linux distribution applies. WSL shuts down soon after you close its
-last terminal, which also stops the workers, beat, alerts and daily backups.
-"""
 INTERNAL_NOTE = "Internal variables are at the end of [defaults/main.yml](defaults/main.yml)."
 HEAD = "| Variable | Type | Default | What it is |\n| --- | --- | --- | --- |"
 
@@ -75,15 +58,15 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
     readmes = sorted(path.parents[1] / "README.md" for path in root.glob("roles/*/meta/argument_specs.yml"))
     wanted = {path: _rendered(path) for path in readmes}
     if (root / FOLDER).is_dir():
-        wanted[root / PAGE] = index(entries(root))
+        wanted[root / PAGE] = _with_blocks(root / PAGE, index(entries(root)))
         wanted[root / KNOWN] = known_problems(entries(root))
     if (root / TABLE).exists():
         table = json.loads((root / TABLE).read_text(encoding="utf-8"))
-        wanted[root / RELEASES] = releases(table)
-        wanted[root / ERLANG] = _with_block(root / ERLANG, erlang_versions(table["erlang"]))
+        wanted[root / RELEASES] = _with_blocks(root / RELEASES, *releases(table))
+        wanted[root / ERLANG] = _with_blocks(root / ERLANG, erlang_versions(table["erlang"]))
     if (root / settings.WIRING).exists():
-        wanted[root / inventory_variables.PAGE] = inventory_variables.page()
-        wanted[root / command_page.PAGE] = command_page.page()
+        for maker in (inventory_variables, command_page):
+            wanted[root / maker.PAGE] = _with_blocks(root / maker.PAGE, maker.page())
         wanted |= (
             module_arguments.files(root)
             | settings.files(root)
@@ -91,7 +74,7 @@ def outdated(root: Path = ROOT) -> dict[Path, str]:
             | role_defaults.files(root)
         )
     if (root / ports.PAGE).exists():
-        wanted[root / ports.PAGE] = _with_block(root / ports.PAGE, ports.table())
+        wanted[root / ports.PAGE] = _with_blocks(root / ports.PAGE, ports.table())
     return {
         path: text for path, text in wanted.items() if not path.exists() or path.read_text("utf-8") != text
     }
@@ -105,8 +88,8 @@ def block(options: Mapping[str, Variable], examples: str = "") -> str:
     return "\n".join([HEAD, *_rows(ordered, ""), *note])
 
 
-def releases(table: Mapping[str, Any]) -> str:
-    """Return the Markdown page of supported software releases; `table` is the content of supported.json."""
+def releases(table: Mapping[str, Any]) -> tuple[str, str, str]:
+    """Return the supported versions, the pins and RabbitMQ's upgrades; `table` is from supported.json."""
     rows = [f"- **{name}**\n{''.join(_states(known))}" for name, known in table["releases"].items()]
     pins = [
         f"| {pin['what']} | {pin['release']} | {pin['ends']} | {pin.get('kept', '')} |\n"
@@ -114,22 +97,10 @@ def releases(table: Mapping[str, Any]) -> str:
     ]
     opens = [f"| {series} | {', '.join(older)} |\n" for series, older in OPENS.items()]
     return (
-        f"# Supported versions\n\n<!-- Written by `./inv render` from {TABLE}; edit that. -->\n\n"
-        "`up` accepts newer versions than the listed ones, except where the list says otherwise. For an "
-        "operating system, RabbitMQ or Redis, it then prints a note. It refuses Celery before 5.2, and "
-        "unrelated systems, such as Arch, openSUSE and Alpine.\n\n"
-        f"## Linux distributions, macOS and servers\n\n{''.join(rows)}\n"
-        f"{OTHER_SYSTEMS}\n"
-        "## Pinned versions\n\nRabbitry pins the following versions. `doctor` warns you if you use one "
-        "that no longer receives bug fixes. Packages from your Linux distribution are not listed, because "
-        "the distribution maintains them.\n\n"
+        "".join(rows),
         "| software | version | receives fixes until | why Rabbitry still uses it after that |\n"
-        f"| --- | --- | --- | --- |\n{''.join(pins)}\n"
-        "## Erlang versions\n\n"
-        f"Each version of RabbitMQ runs only on [certain versions of Erlang](../../{ERLANG}#why).\n\n"
-        "## RabbitMQ upgrades\n\nA new RabbitMQ can open the data files of only some older versions. "
-        "For any upgrade that is not in this table, use `rabbitry rebuild`."
-        f"\n\n| RabbitMQ | can open the data of |\n| --- | --- |\n{''.join(opens)}"
+        f"| --- | --- | --- | --- |\n{''.join(pins)}",
+        f"| RabbitMQ | can open the data of |\n| --- | --- |\n{''.join(opens)}",
     )
 
 
@@ -170,13 +141,13 @@ def _rendered(readme: Path) -> str:
         )
     specs = yaml.safe_load((readme.parent / "meta" / "argument_specs.yml").read_text(encoding="utf-8"))
     options = specs["argument_specs"]["main"].get("options", {})
-    return _with_block(readme, block(options, readme.read_text(encoding="utf-8").partition(START)[0]))
+    return _with_blocks(readme, block(options, readme.read_text(encoding="utf-8").partition(START)[0]))
 
 
-def _with_block(page: Path, text: str) -> str:
-    """Return the content of `page` with `text` in place of what is between the markers START and END."""
-    before, _, rest = page.read_text(encoding="utf-8").partition(START)
-    return f"{before}{START}\n{text}\n{END}{rest.partition(END)[2]}"
+def _with_blocks(page: Path, *texts: str) -> str:
+    """Return the content of `page` with one of the `texts` between each pair of the markers START and END."""
+    blocks = (f"{START}\n{text.strip()}\n{END}" for text in texts)
+    return re.sub(f"{START}.*?{END}", lambda _: next(blocks), page.read_text(encoding="utf-8"), flags=re.S)
 
 
 def _rows(options: Mapping[str, Variable], above: str) -> list[str]:
@@ -214,27 +185,12 @@ from .entry import Problem
 
 KNOWN = (
 '''
-INDEX_HEAD = """# Known problems
-
-<!-- Written by `./inv render` from the pages below; edit those. -->
-
-- `rabbitry doctor --env ENV` checks every host, changes nothing, and names each problem with its fix.
-- `rabbitry explain "<pasted error>"` finds the page by what was printed, also in a file or on stdin.
-- `rabbitry help --env ENV SLUG` prints a page with the commands and files of that environment.
-- `rabbitry fix --env ENV SLUG` does what the page's section *Fix* says; with `--all`, all that is safe.
-
-Replace `ENV` with the environment that has the problem, such as `prod`; for your own machine, leave
-`--env ENV` out. A command that is copied unchanged is refused. Type `rabbitry` in your project's folder, and
-the lines below `# on the host` on the host that has the problem. `shop` stands for your application.
-`rabbitry describe --env ENV` lists your stack's services, whose names may differ from the examples.
-[Variables](../docs/reference/variables.md) explains `.rabbitry/settings.yml` and the environment's file.
-"""
 MARKS = {"automatic": "`fix --all`", "asked": "`fix SLUG`", "by hand": "by hand"}
 
 
 def index(known: Mapping[str, Entry]) -> str:
-    """Return the text of troubleshooting/README.md: a table of known problems for each service."""
-    parts = [INDEX_HEAD]
+    """Return a table of known problems for each service, for troubleshooting/README.md."""
+    parts = []
     for service, group in groupby(known.values(), key=lambda entry: entry.slug.partition("/")[0]):
         parts.append(f"\n## {service}\n\n| Problem | Fixed by |\n| --- | --- |\n")
         parts += [f"| [{one.title}]({one.slug}/README.md) | {MARKS[one.fix]} |\n" for one in group]
