@@ -41,7 +41,7 @@ def drain_of(name: str, note: Path, cover: Callable[[], None] | None = None) -> 
 
 
 def finish(name: str, note: Path, compose: Sequence[str] = ()) -> list[dict[str, str]]:
-    """Return when the container `name` may be replaced; the list has a warning if it had to be killed.
+    """Stop the container `name` after its tasks; the list has a warning if it had to be killed.
 
     With the project's command `compose`, a temporary container stands in if that takes long.
     """
@@ -51,14 +51,14 @@ def finish(name: str, note: Path, compose: Sequence[str] = ()) -> list[dict[str,
     killed = drain.finish(gives_back=True)
     # After an exception the process goes on, so that no worker is left without its queues.
     drain.remote.end()
+    # Otherwise it would run on without queues if its replacement fails.
+    run(["docker", "stop", name], seconds=900, failing=True)
     return [killed.fault()] if killed else []
 
 
 def remove_temporary(name: str, note: Path) -> list[dict[str, str]]:
     """Remove the temporary container of the container `name` after its tasks, if there is one."""
-    notes = finish(name + TEMPORARY, note)
-    run(["docker", "stop", name + TEMPORARY], seconds=900, failing=True)
-    return notes
+    return finish(name + TEMPORARY, note)
 
 
 def _start_temporary(name: str, compose: Sequence[str]) -> None:

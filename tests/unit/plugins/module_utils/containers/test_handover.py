@@ -54,13 +54,20 @@ def test_a_temporary_container_is_made_by_the_files_of_this_run_with_its_own_nod
 
     command = ["celery", "worker", "-n", "default@%h", "--logfile=$$HOME"]
     # Plain `docker compose up` leaves no label with an .env file, and an upgrade removes the compose file.
-    answers = [json.dumps({SERVICE: WORKER}), json.dumps({"services": {WORKER: {"command": command}}}), ""]
+    answers = [
+        json.dumps({SERVICE: WORKER}),
+        json.dumps({"services": {WORKER: {"command": command}}}),
+        "",
+        "",
+    ]
     calls, compose = [], Compose("compose.yaml", str(tmp_path / ".env"), "rabbitry-local")
     monkeypatch.setattr(handover, "drain_of", drain_of)
     monkeypatch.setattr(handover, "run", lambda argv, **_: calls.append(argv) or answers.pop(0))
     monkeypatch.setattr(Compose, "hashes", lambda _: {WORKER: "new"})
     monkeypatch.setattr(Compose, "run", lambda *_, **__: "")
     compose._replace_workers([running(WORKER)], tmp_path / "waiting")
+    # If compose fails to make the new container, no worker runs on without its queues.
+    assert calls.pop() == ["docker", "stop", f"{WORKER}-1"]
     assert calls[-1][: len(compose.argv("run"))] == compose.argv("run")
     assert calls[-1][-6:] == [WORKER, "celery", "worker", "-n", "default.temporary@%h", "--logfile=$HOME"]
 
