@@ -42,12 +42,12 @@ class Case:
         command = [".venv/bin/python", DRIVER, str(number), str(before), str(seconds), "./inv"]
         return dict(json.loads(self.run([*command, *self.words, *self.options], seconds=SECONDS).out))
 
-    def findings(self) -> list[str]:
-        """The slugs that `doctor` names; "no stack" before the first `up` has described one."""
+    def findings(self) -> dict[str, Any]:
+        """What `doctor` finds, by slug; "no stack" before the first `up` has described one."""
         said = self.inv("doctor", "--json")
         if not said.out and "hint: ./inv up" in said.err:
-            return ["no stack"]
-        return [one["slug"] for one in json.loads(said.out)["findings"]]
+            return {"no stack": said.err}
+        return {one["slug"]: one for one in json.loads(said.out)["findings"]}
 
     def phases(self) -> list[tuple[str, float]]:
         """(name, seconds) of the phases of a run that is not interrupted."""
@@ -65,14 +65,12 @@ class Case:
         assert first["was_hit"] or place == len(phases) - 1, said
         assert "Traceback" not in first["output"], said
         wait_until(lambda: not self._has_playbook(), 20, f"no playbook runs after {said}")
-        found = self.findings()
+        found = list(self.findings())
         assert not set(found) & set(FALSE), f"{found} after {said}"
         assert found or (smoke := self.inv("smoke")).rc == 0, f"doctor is silent after {said}\n{smoke}"
         second = self.inv(*self.words)
         assert second.rc == 0 and self.is_done(), f"{said}\n{second}"
-        wait_until(
-            lambda: set(self.findings()) <= set(self.stays), 60, f"doctor is silent after {said}", every=5
-        )
+        wait_until(self._is_healthy, 60, f"doctor is silent after {said}", every=5)
         return found
 
     def interrupt_all(self) -> dict[str, list[str]]:
@@ -86,6 +84,11 @@ class Case:
             found[name] = self.interrupt(number, phases, names.index(name))
             print(f"{number.name} in `{name}`: doctor found {found[name]}")
         return found
+
+    def _is_healthy(self) -> bool:
+        left = [one for slug, one in self.findings().items() if slug not in self.stays]
+        assert not left, json.dumps(left, indent=1)
+        return True
 
     def _has_playbook(self) -> bool:
         # The kernel keeps 15 characters of a name.
