@@ -13,6 +13,7 @@ from pathlib import Path
 from ...host import files, machine, synchronous
 from ...host.accounts import name_of_id
 from ...host.layout import HERE
+from ...network import tls
 from ...rabbitmq import erlang_cookie
 from ..sections.rabbitmq import Cookie, NodeFiles, Resolution
 from .erlang_handshake import accepts
@@ -38,10 +39,13 @@ def collect(root: Path = Path("/")) -> NodeFiles:
     if address.startswith("$("):
         # The file looks up the name of the node's host.
         address = name.rpartition("@")[2]
+    certificates = tls.FOLDER if "inet_tls" in environment.get("CTL_ERL_ARGS", "") else None
     return NodeFiles(
         name=name,
         resolves=resolution(name.rpartition("@")[2]),
-        cookie=cookie(home / erlang_cookie.NAME, name, (address, int(port or DISTRIBUTION_PORT))),
+        cookie=cookie(
+            home / erlang_cookie.NAME, name, (address, int(port or DISTRIBUTION_PORT)), certificates
+        ),
         data={
             path.name: _creation_time(path) for path in sorted(data.glob("*@*")) if (path / "quorum").is_dir()
         },
@@ -90,13 +94,13 @@ def resolution(host: str) -> Resolution:
     return Resolution(host, addresses, error, here=any(map(_is_local_address, addresses)))
 
 
-def cookie(path: Path, node: str, end: tuple[str, int]) -> Cookie:
+def cookie(path: Path, node: str, end: tuple[str, int], certificates: Path | None = None) -> Cookie:
     """The state of the cookie file, and whether the node that runs at ``end`` accepts the cookie."""
     found = Cookie(str(path))
     with suppress(OSError):
         status = path.lstat()
         found = Cookie(str(path), True, files.mode_of(status), name_of_id("user", status.st_uid))
-        return replace(found, running=accepts(*end, node, path.read_bytes().strip()))
+        return replace(found, running=accepts(*end, node, path.read_bytes().strip(), certificates))
     return found
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import socket
+import ssl
 import struct
 import threading
 
@@ -11,26 +12,27 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.evidence.erla
     accepts,
     digest,
 )
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.certificates import authority
 
 NODE, CHALLENGE = "rabbit@localhost", 4711
 
 
-def serve(server: socket.socket, cookie: bytes) -> None:
+def serve(server: socket.socket, cookie: bytes, width: int = 2) -> None:
     """Answer one client as a node does, its challenge in two parts."""
     with server.accept()[0] as connection, connection.makefile("rb") as stream:
 
         def read() -> bytes:
-            return stream.read(*struct.unpack(">H", stream.read(2)))
+            return stream.read(int.from_bytes(stream.read(width)))
 
         assert read()[:1] == b"N"
         challenge = struct.pack(">cQII", b"N", 0, CHALLENGE, 1) + b"\0\0"
-        message = struct.pack(">H", len(challenge)) + challenge
-        connection.sendall(b"\0\3sok" + message[:5])
+        message = len(challenge).to_bytes(width) + challenge
+        connection.sendall((3).to_bytes(width) + b"sok" + message[:5])
         connection.sendall(message[5:])
         answer = read()
         if answer[5:] == digest(cookie, CHALLENGE):
             (own,) = struct.unpack(">I", answer[1:5])
-            connection.sendall(b"\0\x11a" + digest(cookie, own))
+            connection.sendall((17).to_bytes(width) + b"a" + digest(cookie, own))
 
 
 @pytest.mark.parametrize(("cookie", "accepted"), [(b"SAME", True), (b"OTHER", False)])
@@ -39,6 +41,22 @@ def test_a_node_accepts_its_own_cookie_only(cookie: bytes, accepted: bool) -> No
         thread = threading.Thread(target=serve, args=(server, b"SAME"), daemon=True)
         thread.start()
         assert accepts("127.0.0.1", server.getsockname()[1], NODE, cookie) is accepted
+        thread.join(5)
+
+
+@pytest.mark.parametrize(("cookie", "accepted"), [(b"SAME", True), (b"OTHER", False)])
+def test_a_node_with_tls_is_asked_with_its_own_certificate(tmp_path, cookie: bytes, accepted: bool) -> None:
+    ca = authority.new_ca()
+    own = authority.issue(ca, "localhost", ["127.0.0.1"])
+    for name, text in {"-ca.crt": ca.certificate, ".crt": own.certificate, ".key": own.key}.items():
+        (tmp_path / f"rabbitmq{name}").write_text(text)
+    context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cadata=ca.certificate)
+    context.load_cert_chain(tmp_path / "rabbitmq.crt", tmp_path / "rabbitmq.key")
+    context.verify_mode = ssl.CERT_REQUIRED
+    with context.wrap_socket(socket.create_server(("127.0.0.1", 0)), server_side=True) as server:
+        thread = threading.Thread(target=serve, args=(server, b"SAME", 4), daemon=True)
+        thread.start()
+        assert accepts("127.0.0.1", server.getsockname()[1], NODE, cookie, tmp_path) is accepted
         thread.join(5)
 
 
