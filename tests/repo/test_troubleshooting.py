@@ -15,7 +15,7 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema.app_keys imp
 
 from rabbitry.cli import page_text
 from rabbitry.commands.diagnosis import fix
-from rabbitry.contributing.render import PAGE, index
+from rabbitry.contributing.render import END, PAGE, START, index
 from rabbitry.doctor import pages
 from rabbitry.doctor.entries import entries
 from rabbitry.doctor.symptoms import PLACEHOLDER, pattern, rank
@@ -203,4 +203,4 @@ def test_a_healthy_log_tells_of_nothing() -> None:
 
 
 def test_the_index_is_current() -> None:
-    assert text(PAGE) == index(ENTRIES)
+    assert f"{START}\n{index(ENTRIES).strip()}\n{END}" in text(PAGE)
