@@ -69,9 +69,14 @@ def whole_project(source: str) -> str:
     )
 
 
+def _of(app: App) -> list[Need]:
+    """The needs of an application, without the entries that are faults of the inventory."""
+    return [need for need in app.get("needs") or () if need.get("kind") and need.get("name")]
+
+
 def to_look_for(app: App) -> list[str]:
     """The programs and paths of an application's needs, which only a host can tell of."""
-    return [need["name"] for need in app.get("needs") or () if need["kind"] in ("program", "path")]
+    return [need["name"] for need in _of(app) if need["kind"] in ("program", "path")]
 
 
 def still_open(
@@ -83,7 +88,7 @@ def still_open(
     tree = source.tree.resolve() if source.tree and app.get("needs") else None
     top = next((path for path in (tree, *tree.parents) if (path / OWN).is_dir()), tree) if tree else None
     folder = "/".join(tree.relative_to(top).parts) if tree and top else ""
-    for need in app.get("needs") or ():
+    for need in _of(app):
         if not _is_met(need, app, source, folder, lacks, ports):
             said = fault(need, folder)
             lacking = f", which host {host} lacks" if need["kind"] == "program" else ""

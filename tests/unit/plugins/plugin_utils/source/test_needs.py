@@ -9,6 +9,7 @@ from ansible_collections.rabbitry.stack.plugins.module_utils.facts.preflight.fou
     inspect_application,
 )
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases.archive import Entry
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.schema import option, stack
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source import needs
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.application import Application
 from ansible_collections.rabbitry.stack.plugins.plugin_utils.source.lock import Packages
@@ -71,3 +72,9 @@ def test_djangos_own_build_makes_no_front_end(tmp_path: Path) -> None:
 def test_the_host_tells_what_it_lacks(tmp_path: Path) -> None:
     asked = ["sh", "no-such-program", str(tmp_path), f"{tmp_path}/gone"]
     assert inspect_application({"needs": asked})["lacks"] == asked[1::2]
+
+
+@pytest.mark.parametrize("entry", [{"name": "jq"}, {"kind": "program"}, {"kind": "tool", "name": "jq"}])
+def test_a_wrong_entry_is_only_a_fault_of_the_inventory(tmp_path: Path, entry: dict) -> None:
+    (need,), faults = option.read("stack_app_needs", [entry], stack.STACK["stack_app_needs"])
+    assert len(faults) == 1 and still_open(tmp_path, need) == []
