@@ -36,6 +36,13 @@ STACKS = {
     "Redis": ({"stack_broker": "redis"}, {}, ""),
 }
 SEVERAL_DROPPED = re.compile(r"dropped [\d,]+ messages of the queue `celery`")
+# What a worker had reserved when it lost Redis returns after the visibility timeout, which this skips.
+AFTER_THE_TIMEOUT = """
+import shop
+qos = shop.app.connection().channel().qos
+for tag in qos.channel.client.zrange(qos.unacked_index_key, 0, -1):
+    qos.restore_by_tag(tag)
+"""
 ALARMS = {
     "disk": ("set_disk_free_limit 9000GB", "set_disk_free_limit 50MB"),
     "memory": ("set_vm_memory_high_watermark 0", "set_vm_memory_high_watermark 0.6"),
@@ -84,20 +91,24 @@ class Shop:
         # Redis does not start with a file that ends in zeros, and the hint of `status` is this command.
         self.inv("up")
 
+    def await_earlier_chains(self, prefix, turns):
+        """Two chains in a row end after all that was sent before them."""
+        for turn in turns:
+            self.start_stream(f"{prefix}{turn}", 1)
+            wait_until(lambda name=prefix + turn: self.book("shipped", name), 240, "tasks flow", every=1)
+
     def outcome(self, prefix):
         """(the accepted chains that have not ended, those with a repeated task), once no task waits."""
 
         def missing():
             return set(self.book("accepted", prefix)) - set(self.book("shipped", prefix))
 
-        # Two chains in a row end after all that was sent before them.
-        for turn in ("a", "b"):
-            self.start_stream(f"{prefix}{turn}", 1)
-            wait_until(lambda name=prefix + turn: self.book("shipped", name), 240, "tasks flow", every=1)
+        self.await_earlier_chains(prefix, "ab")
         if missing():
+            if self.broker == "redis-server":
+                self.inv("run", "--", "python", "-c", AFTER_THE_TIMEOUT)
             self.inv("tasks", "--failed", "--again", "--yes", check=False)
-            self.start_stream(f"{prefix}c", 1)
-            wait_until(lambda: self.book("shipped", f"{prefix}c"), 120, "tasks flow", every=1)
+            self.await_earlier_chains(prefix, "cd")
         runs = Counter((book, name) for book in ("packed", "shipped") for name in self.book(book, prefix))
         return missing(), sorted({name for (_, name), count in runs.items() if count > 1})
 
