@@ -4,6 +4,7 @@ import json
 import os
 import time
 from contextlib import suppress
+from copy import copy
 
 import kombu.utils.functional
 import redis
@@ -117,7 +118,8 @@ def refusing_redis(cluster):
         redis.ResponseError("WRONGTYPE Operation against a key holding the wrong kind of value"),
         redis.AuthenticationError("invalid username-password pair or user is disabled."),
     ):
-        server.errors = [error] * 2000
+        # One error that is raised again and again keeps each attempt's connection, and so its open files.
+        server.errors = [copy(error) for _ in range(2000)]
         seen.append("sent" if send(app) == "sent" else "fails")
     return seen
 
