@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers import handover
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.compose_project import Compose
 from ansible_collections.rabbitry.stack.plugins.module_utils.containers.docker_cli import waiting_note
+from ansible_collections.rabbitry.stack.plugins.module_utils.host import layout
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing import pack
 from ansible_collections.rabbitry.stack.plugins.module_utils.packing.call import ISOLATED
 from ansible_collections.rabbitry.stack.plugins.module_utils.records import current_run
@@ -69,7 +70,7 @@ class Container(Local):
             notes += [note for one in own for note in handover.finish(one, waiting, compose.argv())]
             self.restart(name)
         docker.wait_until_healthy(self.environment, name)
-        notes += [note for one in own for note in handover.remove_temporary(one, waiting)]
+        notes += [note for one in own for note in handover.finish(one + layout.TEMPORARY, waiting)]
         return [Fault(note["message"], note["hint"]) for note in notes]
 
     def _finish_tasks(self, name: str, *, stops: bool) -> list[dict[str, str]]:

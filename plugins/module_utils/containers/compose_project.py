@@ -118,7 +118,7 @@ class Compose:
                     raise self._explained(error, names) from error
         for one in () if names else self.containers():
             if one.service.endswith(TEMPORARY):
-                self.notes.extend(handover.remove_temporary(one.name.removesuffix(TEMPORARY), note))
+                self.notes.extend(handover.finish(one.name, note))
         containers = [one for one in self.containers() if not one.service.endswith(TEMPORARY)]
         removed = set(started_before) - {one.id for one in containers}
         changed = {one.service for one in containers if started_before.get(one.id) != one.started}

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Sequence
-from contextlib import suppress
-from functools import partial
 from pathlib import Path
 
 from ..host.layout import TEMPORARY
@@ -41,11 +39,21 @@ def drain_of(name: str, note: Path, cover: Callable[[], None] | None = None) -> 
 
 
 def finish(name: str, note: Path, compose: Sequence[str] = ()) -> list[dict[str, str]]:
-    """Stop the container `name` after its tasks; the list has a warning if it had to be killed.
+    """Stop the container `name` after its tasks, if it runs, and return warnings for the user.
 
     With the project's command `compose`, a temporary container stands in if that takes long.
     """
-    cover = partial(_start_temporary, name, compose) if compose else None
+    warnings: list[dict[str, str]] = []
+
+    def cover() -> None:
+        try:
+            # An interrupted run may have left one running.
+            if compose and not drain_of(name + TEMPORARY, note):
+                _start_temporary(name, compose)
+        except DockerError as error:
+            message = f"new tasks waited for `{name}`, since its temporary container did not start: {error}"
+            warnings.append({"message": message, "hint": "./inv doctor"})
+
     if not (drain := drain_of(name, note, cover)):
         return []
     killed = drain.finish(gives_back=True)
@@ -53,22 +61,14 @@ def finish(name: str, note: Path, compose: Sequence[str] = ()) -> list[dict[str,
     drain.remote.end()
     # Otherwise it would run on without queues if its replacement fails.
     run(["docker", "stop", name], seconds=900, failing=True)
-    return [killed.fault()] if killed else []
-
-
-def remove_temporary(name: str, note: Path) -> list[dict[str, str]]:
-    """Remove the temporary container of the container `name` after its tasks, if there is one."""
-    return finish(name + TEMPORARY, note)
+    return warnings + ([killed.fault()] if killed else [])
 
 
 def _start_temporary(name: str, compose: Sequence[str]) -> None:
-    """Start a container as compose would now make `name`. An interrupted run may have left one running."""
+    """Start a container as compose would now make `name`."""
     service = json.loads(run(["docker", "inspect", "--format={{json .Config.Labels}}", name]))[SERVICE]
-    # Without it, new tasks only wait.
-    with suppress(DockerError):
-        declared = json.loads(run([*compose, "config", "--format=json", service]))["services"][service]
-        words = [word.replace("$$", "$") for word in declared["command"]]
-        node = words.index("-n") + 1
-        words[node] = temporary_node(words[node])
-        options = ["--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}"]
-        run([*compose, "run", *options, service, *words])
+    declared = json.loads(run([*compose, "config", "--format=json", service]))["services"][service]
+    words = [word.replace("$$", "$") for word in declared["command"]]
+    node = words.index("-n") + 1
+    words[node] = temporary_node(words[node])
+    run([*compose, "run", "--detach", "--rm", "--no-deps", f"--name={name}{TEMPORARY}", service, *words])

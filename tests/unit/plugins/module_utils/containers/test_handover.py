@@ -29,7 +29,7 @@ def running(service, suffix=""):
 @pytest.mark.parametrize(
     ("names", "expected"),
     [
-        ([], [f"finish {WORKER}-1", f"up {WORKER}", "up --remove-orphans", f"remove beside {WORKER}-1"]),
+        ([], [f"finish {WORKER}-1", f"up {WORKER}", "up --remove-orphans", f"finish {WORKER}-1.temporary"]),
         (["redis-server"], ["up redis-server"]),
     ],
 )
@@ -41,17 +41,17 @@ def test_only_outdated_workers_finish_and_their_temporary_ones_go_last(
     monkeypatch.setattr(Compose, "hashes", lambda _: {WORKER: "new", OTHER: "old", "stack-beat": "new"})
     monkeypatch.setattr(compose_project, "run", lambda argv, _: steps.append(f"up {argv[-1]}"))
     monkeypatch.setattr(handover, "finish", lambda name, *_: steps.append(f"finish {name}") or [])
-    monkeypatch.setattr(
-        handover, "remove_temporary", lambda name, _: steps.append(f"remove beside {name}") or []
-    )
     Compose("compose.yaml", str(tmp_path / ".env"), "rabbitry-local").up(names, 60)
     assert steps == expected
 
 
-def test_a_temporary_container_is_made_by_the_files_of_this_run_with_its_own_node_name(tmp_path, monkeypatch):
-    def drain_of(name, note, cover):
-        return SimpleNamespace(finish=lambda **_: cover(), remote=SimpleNamespace(end=lambda: None))
+def drain_of(name, note, cover=None):
+    """Only the worker itself runs, and its tasks take long."""
+    drain = SimpleNamespace(finish=lambda **_: cover(), remote=SimpleNamespace(end=lambda: None))
+    return None if name.endswith(".temporary") else drain
 
+
+def test_a_temporary_container_is_made_by_the_files_of_this_run_with_its_own_node_name(tmp_path, monkeypatch):
     command = ["celery", "worker", "-n", "default@%h", "--logfile=$$HOME"]
     # Plain `docker compose up` leaves no label with an .env file, and an upgrade removes the compose file.
     answers = [
@@ -72,8 +72,17 @@ def test_a_temporary_container_is_made_by_the_files_of_this_run_with_its_own_nod
     assert calls[-1][-6:] == [WORKER, "celery", "worker", "-n", "default.temporary@%h", "--logfile=$HOME"]
 
 
-def test_a_temporary_container_that_cannot_be_described_stops_nothing(monkeypatch):
-    run = Mock(side_effect=[json.dumps({SERVICE: WORKER}), DockerError("program.yaml: no such file")])
+def test_a_temporary_container_that_does_not_start_is_a_warning_with_the_cause(tmp_path, monkeypatch):
+    run = Mock(side_effect=[json.dumps({SERVICE: WORKER}), DockerError("program.yaml: no such file"), ""])
+    monkeypatch.setattr(handover, "drain_of", drain_of)
     monkeypatch.setattr(handover, "run", run)
-    handover._start_temporary(f"{WORKER}-1", ["docker", "compose"])
-    assert run.call_count == 2
+    (warning,) = handover.finish(f"{WORKER}-1", tmp_path, ["docker", "compose"])
+    assert warning["message"].endswith("did not start: program.yaml: no such file")
+    assert run.call_args.args[0] == ["docker", "stop", f"{WORKER}-1"]
+
+
+def test_a_temporary_container_of_an_interrupted_run_is_used(tmp_path, monkeypatch):
+    monkeypatch.setattr(handover, "drain_of", lambda _, *others: drain_of("running", *others))
+    monkeypatch.setattr(handover, "run", run := Mock())
+    assert handover.finish(f"{WORKER}-1", tmp_path, ["docker", "compose"]) == []
+    assert [call.args[0][1] for call in run.call_args_list] == ["stop"]
