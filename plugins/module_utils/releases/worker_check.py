@@ -125,7 +125,7 @@ class Remote:
             node = self.node(service)
             own = [run for run in unfinished.read(self, time.time()).running if run.worker == node]
             if own or self._call("is_recording", option_value(service, "-n")):
-                return [Task(run.id, run.task, run.start, self.limit(run.task)) for run in own]
+                return [Task(run.id, run.task, run.start, self._call("limit", run.task)) for run in own]
         return None
 
     def limit(self, task: str) -> float:

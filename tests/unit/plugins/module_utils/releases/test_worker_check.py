@@ -5,7 +5,9 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.releases import worker_check
@@ -147,3 +149,13 @@ def test_a_release_tells_what_it_has_changed_of_each_task(remote, tmp_path: Path
     (tmp_path / "old").mkdir()
     (tmp_path / "old/shop.py").write_text(new.read_text().replace(*edit))
     assert asking.changes("old") == {"shop.sell": [change, ["item"]]}
+
+
+@pytest.mark.parametrize(
+    ("limit", "expected"), [(600.0, [Task("1", "shop.sell", 5.0, 600.0)]), (TimeoutError(), None)]
+)
+def test_a_recorded_task_whose_limit_is_unknown_is_not_one_without_a_limit(monkeypatch, limit, expected):
+    run = SimpleNamespace(id="1", task="shop.sell", start=5.0, worker="w@web1")
+    monkeypatch.setattr(worker_check.unfinished, "read", lambda *_: SimpleNamespace(running=[run]))
+    monkeypatch.setattr(Remote, "_call", Mock(side_effect=["w@web1", limit]))
+    assert Remote(Application("shop", "", ""), Path()).recorded(WORKER) == expected
