@@ -176,11 +176,7 @@ options:
 
 RETURN = r"""
 facts:
-  description: >-
-    A dictionary with the keys os, layout, uid, user, python, container, supervisor, cpus, memory, disks,
-    host_name, addresses, resolve_error, package_manager, packages, applications, listeners, clients, ours,
-    recorded, drift, suspicions, by_hand, standing, in_use, undeclared, additions, seal, env, run,
-    passwords, strangers, unrecorded, data, databases, managed, network, limits_memory, needs_quorum, seconds.
+  description: A dictionary with the keys of C(HostFacts) in module_utils/facts/preflight/answer.py.
   returned: always
   type: dict
 """

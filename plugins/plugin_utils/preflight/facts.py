@@ -37,6 +37,7 @@ class Work(TypedDict):
     """Whether nothing but the objects that are declared in RabbitMQ has changed."""
     departed: list[str]
     left_alone: list[str]
+    kept_redis_users: str
     undeclared: list[str]
     revokes: bool
     """Whether the run may leave logins in the host's RabbitMQ that are no longer declared."""

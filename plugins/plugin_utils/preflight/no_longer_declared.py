@@ -7,6 +7,7 @@ from pathlib import Path
 
 from ...module_utils.host.layout import TEMPORARY
 from ...module_utils.stack import projects
+from ...module_utils.stack.default_logins import redis_user_of
 from ...module_utils.stack.groups import APPLICATION, APPLICATION_GROUPS, PROGRAMS
 from ..schema.app_types import App
 from ..stack.apps import app_services
@@ -44,6 +45,13 @@ def left_alone(owners: Iterable[str], departed: Collection[str], state: Path, cu
         return owner in departed or recorded[name].leaving(state).exists()
 
     return sorted(filter(stays, owners))
+
+
+def kept_redis_users(recorded: Iterable[str], owners: Iterable[str], declared: str) -> str:
+    """Return the `recorded` lines of Redis' ACL for the projects of `owners` that `declared` lacks."""
+    starts = {f"user {redis_user_of(owner.partition('-')[2])} " for owner in owners}
+    missing = tuple(start for start in starts if start not in declared)
+    return "".join(f"{line}\n" for line in recorded if line.startswith(missing))
 
 
 def ledgers_to_remove(

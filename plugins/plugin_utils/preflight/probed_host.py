@@ -276,6 +276,9 @@ class ProbedHost:
             "only_objects": has_only_objects and not (facts["drift"] or departed or self.engine),
             "departed": departed,
             "left_alone": self._left_alone,
+            "kept_redis_users": no_longer_declared.kept_redis_users(
+                facts["redis_users"], self._left_alone, self.role_variables[0].get("redis_users", "")
+            ),
             "undeclared": facts["undeclared"],
             "revokes": "rabbitmq" in {*facts["ours"]} - {*departed} and bool("rabbitmq" in here or departed),
             "in_turn": (in_turn and APPLICATION in here) or roles.restarts_workers(here, facts["running"]),

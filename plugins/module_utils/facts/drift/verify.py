@@ -53,6 +53,7 @@ def verify(
     by_hand: programs that were started as root as [{message, hint, pid}]
     additions: drop-ins, packages and accounts of Redis that were added by hand, as [{message, hint}]
     undeclared: descriptions of objects that only the broker has
+    redis_users: the lines of Redis' ACL for the applications
 
     `broker` is {username, password} of an account that can read the definitions; without it they are not
     compared. With `is_quick` only the first paths of a very large tree are checked for owner and mode.
@@ -102,6 +103,7 @@ def verify(
         "in_use": history.releases_in_use(entries),
         "additions": added,
         "undeclared": undeclared,
+        "redis_users": [line for entry in entries for line in entry.get("acl", "").splitlines()],
     }
 
 

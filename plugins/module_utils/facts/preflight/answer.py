@@ -51,6 +51,7 @@ class LedgerFacts(TypedDict):
     in_use: dict[str, InUse]
     additions: list[Note]
     undeclared: list[str]
+    redis_users: list[str]
     seal: Seal | None
     env: str
     run: UnfinishedRun | None

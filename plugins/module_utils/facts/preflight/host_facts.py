@@ -80,6 +80,7 @@ def collect(params: ProbeRequest, check: bool = False, *, is_quick: bool = True)
         "in_use": {},
         "additions": [],
         "undeclared": [],
+        "redis_users": [],
         "seal": None,
         "env": "",
         "run": None,

@@ -61,7 +61,9 @@ __redis_member_arguments:
   quorum: "{{ redis_nodes | length // 2 + 1 }}"
   timeout: "{{ redis_start_timeout }}"
 
+# A project that the run leaves alone keeps its login.
+__redis_wanted_users: "{{ redis_users ~ ansible_facts.rabbitry.kept_redis_users | default('') }}"
 # Redis 6.2 knows neither these two commands nor selectors. It counts all of CLIENT as `@admin`, and a worker names its connections.
 __redis_users: >-
-  {{ redis_users | replace('-function -client|tracking', '+client|setname +client|getname +client|id +client|info') | regex_replace('[()]', '')
-    if __redis_is_before_7 | default(false) else redis_users }}
+  {{ __redis_wanted_users | replace('-function -client|tracking', '+client|setname +client|getname +client|id +client|info') | regex_replace('[()]', '')
+    if __redis_is_before_7 | default(false) else __redis_wanted_users }}

@@ -5,7 +5,10 @@ from __future__ import annotations
 import pytest
 from ansible_collections.rabbitry.stack.plugins.module_utils.gate.ledgers import AllLedgers
 from ansible_collections.rabbitry.stack.plugins.module_utils.uninstall import by_ledgers
-from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.no_longer_declared import left_alone
+from ansible_collections.rabbitry.stack.plugins.plugin_utils.preflight.no_longer_declared import (
+    kept_redis_users,
+    left_alone,
+)
 
 from rabbitry.errors import StackError
 from rabbitry.projects import membership
@@ -58,6 +61,14 @@ def test_only_a_run_for_a_project_removes_it(shared: Shared) -> None:
     assert [left_alone(owners, owners, shop.state, name) for name in ("blog", "", "shop")] == [SHOP, SHOP, []]
     shop.project.record(shop.state).unlink()
     assert [left_alone(owners, owners, shop.state, name) for name in ("blog", "")] == [SHOP, []]
+
+
+def test_a_project_that_is_left_alone_keeps_its_redis_user() -> None:
+    shop, shop2, blog = (f"user rabbitry-{name} on #1" for name in ("shop", "shop2", "blog"))
+    assert kept_redis_users([shop, shop2, blog], SHOP, f"{blog}\n") == f"{shop}\n"
+    # Redis does not start with two lines for a user.
+    assert kept_redis_users([shop], SHOP, "user rabbitry-shop on #2\n") == ""
+    assert kept_redis_users([shop], [], "") == ""
 
 
 def test_a_database_is_not_taken_for_unused_when_its_users_cannot_be_read(shared: Shared) -> None:

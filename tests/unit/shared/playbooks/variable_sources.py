@@ -27,6 +27,7 @@ FACTS = {
     **SEEN,
     **{name: [] for name in ("ours", "running", "accounts", "standing", "undeclared", "peers")},
     **{name: {} for name in ("applications", "databases", "clients", "tasks_left")},
+    "redis_users": [],
 }
 PREFLIGHT = f"""
 import json

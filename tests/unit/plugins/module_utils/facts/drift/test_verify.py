@@ -85,6 +85,7 @@ def test_a_host_that_is_as_recorded_has_no_drift(root: Path) -> None:
         "in_use": {},
         "additions": [],
         "undeclared": [],
+        "redis_users": [],
     }
 
 
