@@ -14,7 +14,7 @@ from tests.support.checkout import Checkout
 from tests.support.snapshot import Snapshot, ports_of
 from tests.support.wait import wait_until
 
-pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.ci]
+pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 NAME = "awkward"
 PASSWORD = "p@:/%2F \"'$`\\ #;é!{{x}}"

@@ -14,7 +14,7 @@ from tests.support.broker import deny_deprecated_features
 from tests.support.checkout import CLONE, Checkout
 from tests.support.wait import wait_until
 
-pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.ci]
+pytestmark = [pytest.mark.hosts, pytest.mark.steps, pytest.mark.long]
 
 LOCAL = f"{CLONE}/inventory/group_vars/local.yml"
 UP, QUICK = 300, 120
@@ -102,7 +102,6 @@ def test_a_task_of_the_project_s_own_runs(newest: Checkout) -> None:
     assert said.strip() == "shopfront"
 
 
-@pytest.mark.long
 def test_a_backup_is_restored_after_a_worker_was_restarted(newest: Checkout) -> None:
     newest.inv("backup", seconds=QUICK)
     newest.inv("restart", "worker", seconds=QUICK)
@@ -110,14 +109,12 @@ def test_a_backup_is_restored_after_a_worker_was_restarted(newest: Checkout) -> 
     assert plan(newest) == []
 
 
-@pytest.mark.long
 def test_a_second_up_changes_nothing_and_doctor_is_silent(newest: Checkout) -> None:
     newest.inv("up", "--full", seconds=UP)
     assert newest.changed() == 0
     assert "no problem found" in newest.inv("doctor", seconds=QUICK).out
 
 
-@pytest.mark.long
 def test_objects_of_every_kind_are_declared_once(newest: Checkout) -> None:
     newest.host.write(LOCAL, json.dumps(flask_project.DECISIONS | DECLARED))
     newest.inv("topology", seconds=QUICK)
@@ -129,7 +126,6 @@ def test_objects_of_every_kind_are_declared_once(newest: Checkout) -> None:
     assert "reports/" not in newest.inv("backup", seconds=QUICK).text
 
 
-@pytest.mark.long
 def test_pruning_leaves_flower_its_events(newest: Checkout) -> None:
     newest.host.write(LOCAL, json.dumps(flask_project.DECISIONS | DECLARED | {"stack_prune": True}))
     newest.inv("topology", seconds=QUICK)
@@ -139,7 +135,6 @@ def test_pruning_leaves_flower_its_events(newest: Checkout) -> None:
     wait_until(lambda: heard(newest) > before, 30, "Flower hears of the tasks that smoke has sent")
 
 
-@pytest.mark.long
 def test_status_and_doctor_need_no_statistics(newest: Checkout) -> None:
     without = {"rabbitmq_settings": {"deprecated_features.permit.management_metrics_collection": False}}
     newest.host.write(LOCAL, json.dumps(flask_project.DECISIONS | DECLARED | without))

@@ -101,6 +101,7 @@ class Steps:
 CLIENTS = ("stack-worker-math", "stack-beat", "stack-flower")
 
 
+@pytest.mark.long
 class TestFormat1(Steps):
     commit = RELEASES[0]
     restarted: ClassVar[dict[str, str]] = {

@@ -20,18 +20,14 @@ pytestmark = pytest.mark.hosts
 
 # Hosts of a platform that work side by side, where one would take too long.
 PARTS = {"trixie-systemd": 4}
-# The default run has one host, and on it one entry of each service.
-SAMPLED = "bookworm-noinit"
 
 
 def cases() -> list[pytest.param]:  # type: ignore[valid-type]
-    """Each entry on each of its platforms; all are `long` but the first of each service on one platform."""
-    found, sampled = [], set()
+    """Each entry on each of its platforms; all are `long` but the first."""
+    found = []
     places = [(platform, entry) for entry in entries().values() for platform in entry.hosts]
     for number, (platform, entry) in enumerate(sorted(places, key=lambda one: (one[0], one[1].slug))):
-        service = entry.slug.partition("/")[0]
-        marks = [pytest.mark.long] if platform != SAMPLED or service in sampled else []
-        sampled.add(service)
+        marks = [pytest.mark.long] if found else []
         part = f"{platform}-{number % PARTS.get(platform, 1)}"
         found.append(pytest.param(platform, entry, id=f"{part}:{entry.slug.replace('/', '-')}", marks=marks))
     return found

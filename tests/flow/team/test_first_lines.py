@@ -38,6 +38,7 @@ def test_on_an_empty_machine_a_project_with_only_redis_gets_no_rabbitmq(tmp_path
         runs_as_services(laptop)
 
 
+@pytest.mark.long
 def test_with_a_redis_that_is_there_dev_installs_nothing(tmp_path: Path) -> None:
     with with_rabbitry("first-lines", tmp_path, "sudo") as laptop:
         host = laptop.host

@@ -18,7 +18,7 @@ from tests.support.hosts import Host
 from tests.support.repository import ROOT, load, readme_examples, readme_results, roles, text
 from tests.support.wait import wait_until
 
-pytestmark = [pytest.mark.hosts]
+pytestmark = [pytest.mark.hosts, pytest.mark.long]
 
 FOLDER, PROGRAMS, SECONDS = "/root/plain", "/opt/ansible/bin", 300
 STATE = "/home/me/rabbitry/.state/local"
@@ -129,7 +129,6 @@ def plays(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Plays]:
         host.remove()
 
 
-@pytest.mark.ci
 @pytest.mark.steps
 class TestWorker:
     """The second play of celery_worker's page, which has the servers too."""
@@ -228,7 +227,6 @@ PAGES = {
 ORDER = list(PAGES)
 
 
-@pytest.mark.long
 class TestOtherPages:
     """The first play of each page, one after another on one host. A role that PAGES lacks is an error."""
 
