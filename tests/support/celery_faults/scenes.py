@@ -3,6 +3,7 @@
 Reads a list of [scene, variables] and prints what each scene returns. Each runs in a process of its own.
 """
 
+import faulthandler
 import json
 import logging
 import multiprocessing
@@ -10,7 +11,7 @@ import os
 import re
 import sys
 import threading
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ProcessPoolExecutor, ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from importlib.util import find_spec
@@ -343,6 +344,8 @@ def a_worker(cluster):
 
 
 def play(case):
+    # A scene without an end says where it is, and does not outlive the tests.
+    faulthandler.dump_traceback_later(120, exit=True)
     scene, variables = case
     os.environ.update(variables)
     handler = logging.Handler()
@@ -355,10 +358,9 @@ def play(case):
 
 
 if __name__ == "__main__":
-    with multiprocessing.get_context("fork").Pool(1, maxtasksperchild=1) as pool:
-        played = pool.map(play, json.load(sys.stdin), chunksize=1)
-        # Not by a signal, which a scene's worker would answer on standard output.
-        pool.close()
-        pool.join()
-    # Only now: a child that the pool forks later would print its copy of the buffer too.
+    played = []
+    for case in json.load(sys.stdin):
+        with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
+            played.append(pool.submit(play, case).result())
+    # Only now: a child that is forked later would print its copy of the buffer too.
     print(json.dumps(played))
