@@ -45,6 +45,15 @@ def test_commands_that_read_are_for_the_project_of_their_folder(machine: Machine
         assert re.search("blog|author", machine.run("shop", f"{words} --all").text), words
 
 
+def test_a_project_whose_record_is_lost_keeps_its_redis_user(machine: Machine) -> None:
+    record = f"{STATE}/projects/blog.json"
+    machine.host.run(["mv", record, "/root/record"])
+    assert "the services of `blog` stay as they are" in machine.run("shop", "up --full").text
+    machine.host.run(["mv", "/root/record", record])
+    assert "user rabbitry-blog " in machine.host.read("/etc/redis/access.conf")
+    machine.run("blog", "call notes.put owner blog")
+
+
 def test_a_plan_of_the_topology_writes_nothing(machine: Machine) -> None:
     before = machine.stored()
     assert "holds what is declared" in machine.run("shop", "topology --plan").text

@@ -137,16 +137,6 @@ def test_a_folder_that_is_gone_blocks_no_deployment_of_another(laptop: Laptop) -
     assert laptop.answer() == "diary"
 
 
-def test_a_project_whose_record_is_lost_keeps_its_redis_user(laptop: Laptop) -> None:
-    record = laptop.host.run("find /home/dev -path '*/projects/shop.json'").out.strip()
-    users = laptop.host.run("grep '^user rabbitry-shop ' /etc/redis/access.conf").out
-    laptop.host.run(["mv", record, "/root/record"])
-    said = laptop.shell.type("rabbitry up --full", seconds=UP).text
-    laptop.host.run(["mv", "/root/record", record])
-    assert "the services of `shop` stay as they are" in said
-    assert users in laptop.host.read("/etc/redis/access.conf")
-
-
 def test_another_folder_of_a_team_removes_no_projects(laptop: Laptop) -> None:
     refused = laptop.shell.type("(mkdir ~/more && cd ~/more && rabbitry init && rabbitry up)", check=False)
     assert refused.rc == 1 and "has the projects `shop`, `blog`" in refused.text
