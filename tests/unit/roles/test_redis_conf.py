@@ -70,11 +70,11 @@ def test_an_application_may_name_its_connections_in_redis_6_whose_whole_client_i
     template = environment.from_string(
         yaml.safe_load(text("roles/redis/vars/main/names.yml"))["__redis_users"]
     )
-    given = {"redis_users": f"{COMMANDS} (+psubscribe &a)"}
+    given = {"__redis_wanted_users": f"{COMMANDS} (+psubscribe &a)"}
     rules = template.render(given | yaml.safe_load(text("roles/redis/vars/RedHat-9.yml"))).split()
     assert rules.index("-@admin") < rules.index("+client|setname")
     assert rules[-2:] == ["+psubscribe", "&a"] and not {"-function", "-client|tracking"} & {*rules}
-    assert template.render(given) == given["redis_users"]
+    assert template.render(given) == given["__redis_wanted_users"]
 
 
 def test_a_broker_flushes_each_write_unless_the_user_s_later_line_says_otherwise() -> None:
