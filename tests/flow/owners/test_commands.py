@@ -51,7 +51,7 @@ def test_a_project_whose_record_is_lost_keeps_its_redis_user(machine: Machine) -
     assert "the services of `blog` stay as they are" in machine.run("shop", "up --full").text
     machine.host.run(["mv", "/root/record", record])
     assert "user rabbitry-blog " in machine.host.read("/etc/redis/access.conf")
-    machine.run("blog", "call notes.put owner blog")
+    machine.run("blog", "up")
 
 
 def test_a_plan_of_the_topology_writes_nothing(machine: Machine) -> None:
