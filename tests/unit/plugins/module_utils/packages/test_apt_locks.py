@@ -38,6 +38,7 @@ def fake(tmp_path, monkeypatch):
 def told(fake, monkeypatch):
     """What a command would have been told in each pause."""
     texts = []
+    fake.apt.lock_note.parent.mkdir(parents=True, exist_ok=True)  # on a Mac it is not /run
 
     class Clock:
         def monotonic(self):
