@@ -154,7 +154,7 @@ class TestQueueTypes:
             assert "unreplicated classic queues" in said and "`stack_queue_type: quorum`" in said, said
         assert are_all(three, "classic")
         found = findings(three, "doctor")
-        assert list(found) == ["rabbitmq/classic_queues"], found
+        assert list(found) == ["rabbitmq/classic_queues", "rabbitmq/unencrypted_cluster"], found
         assert "`stack_queue_type: quorum`" in found["rabbitmq/classic_queues"]
         assert not findings(three, "status")
 
@@ -164,7 +164,7 @@ class TestQueueTypes:
             host.run(["touch", f"{FOLDER}/slow"])
         three.site.targets[NAMES[0]].run(IN_APPLICATION, stdin=BACKLOG)
         wait_until(lambda: queues(three, "messages")["tasks.dead"] == "1", 120, "a dead letter", every=2)
-        decide(three, "stack_queue_type: quorum\n")
+        decide(three, "stack_queue_type: quorum\nstack_cluster_tls: false\n")
         with sending(three, NAMES[0], "converted", ("plain", "routed", "countdown")) as sender:
             assert "unreplicated" not in three.inv("up", seconds=UP).text
             sender.wait_for_more("returned")
