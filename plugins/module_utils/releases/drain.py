@@ -92,7 +92,7 @@ class Drain:
         # Not for later ones: a worker that holds many countdowns would never be idle.
         awaited, running = None, list[Task]()
         with self._telling():
-            while (tasks := self._ask()) is not None:
+            while (tasks := self._ask(self.remote.tasks)) is not None:
                 awaited = awaited or {task.id for task in tasks}
                 running, waited = [task for task in tasks if task.began], time.time() - cancelled
                 last_active = time.time() if running else last_active
@@ -150,16 +150,16 @@ class Drain:
             while left and self.process.is_alive() and not self._may_kill(left):
                 self._tell(left)
                 time.sleep(1)
-                left = [task for task in self.remote.recorded(self.service) or () if task in left]
+                left = [task for task in self._ask(self.remote.recorded) or () if task in left]
 
     def _cover(self) -> None:
         cover, self.cover = self.cover, None
         if cover:
             cover()
 
-    def _ask(self) -> list[Task] | None:
-        """Ask for its tasks, several times since a busy one may not answer; None if it never does."""
-        answers = (self.remote.tasks(self.service) for _ in range(QUESTIONS))
+    def _ask(self, question: Callable[[Service], list[Task] | None]) -> list[Task] | None:
+        """Ask for its tasks, several times since a busy worker or Redis may not answer; None if none does."""
+        answers = (question(self.service) for _ in range(QUESTIONS))
         return next((tasks for tasks in answers if tasks is not None), None)
 
     def _logged(self) -> list[Task]:

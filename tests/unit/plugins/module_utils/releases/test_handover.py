@@ -283,3 +283,15 @@ def test_an_interrupted_deployment_leaves_the_host_sealed_for_the_next_one(
     with pytest.raises(KeyboardInterrupt):
         machine.rollout().put(B, "workers")
     assert machine.starts() == ["one.temporary"] and seal.current(machine.ledgers) == SEAL
+
+
+@pytest.mark.parametrize(("unread", "is_awaited"), [(drain.QUESTIONS - 1, True), (drain.QUESTIONS, False)])
+def test_the_wait_for_present_tasks_outlasts_a_record_that_is_unreadable_for_a_moment(
+    machine: Machine, monkeypatch: pytest.MonkeyPatch, unread: int, is_awaited: bool
+) -> None:
+    monkeypatch.setattr(drain.time, "sleep", Mock())
+    task, later = export(), Task("later", "shop.export", time.time())
+    machine.runs = {"one": [[task], *[None] * unread, [task], [later]]}
+    service = Service.from_vars({"name": "one", "command": ["/bin/celery"], "user": "app"})
+    drain.Drain(service, Mock(), machine, machine.folder / "note").await_present_tasks()
+    assert (machine.runs["one"] == [[later]]) is is_awaited
