@@ -53,6 +53,7 @@ class Cluster:
         self.election = 0  # seconds until a message is confirmed
         self.socket_timeout = None  # py-amqp leaves that of the handshake on a socket with TLS
         self.inequivalent = set()  # queues whose declaration fails
+        self.homeless = set()  # classic queues on a killed node, whose declaration gets no answer
         self.refusing = set()  # exchanges with a queue on a node that is down
         self.queues = {}  # {name of a queue that is not durable: its node}
         self.bindings = set()  # (queue, routing key)
@@ -85,6 +86,7 @@ class Socket:
         self.frames, self.confirming = deque(), set()
         self.prefetch, self.deliveries = 0, 0
         self.waited = 0  # seconds, in reads that have timed out
+        self.is_declaring = False
 
     def connect(self):
         self.cluster.refusals -= 1
@@ -115,7 +117,8 @@ class Socket:
         if not self.frames:
             self.waited += self.timeout or 0
             is_endless = self.timeout is None or self.waited > 3600 or len(self.cluster.blocked) > 9
-            raise Endless if is_endless and self in self.cluster.blocked else TimeoutError
+            is_held = self.is_declaring or self in self.cluster.blocked
+            raise Endless if is_endless and is_held else TimeoutError
         return self.frames.popleft()
 
     def send(self, channel, method, fields, values):
@@ -206,7 +209,9 @@ class Socket:
         self.frames.append((3, channel, body))
 
     def declare(self, channel, name, durable):
-        if name in self.cluster.inequivalent:
+        if name in self.cluster.homeless:
+            self.is_declaring = True
+        elif name in self.cluster.inequivalent:
             self.send(channel, spec.Channel.Close, "BsBB", [PRECONDITION_FAILED, name, *spec.Queue.Declare])
         elif not durable and self.cluster.queues.setdefault(name, self.node) in self.cluster.down:
             self.send(channel, spec.Channel.Close, "BsBB", [RESOURCE_LOCKED, name, *spec.Queue.Declare])

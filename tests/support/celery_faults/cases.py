@@ -51,6 +51,7 @@ FAULTS = {
 SENDS = {
     "closing_in_an_alarm": "is not confirmed, and may still run once",
     "silent_broker": ["is not confirmed, and may still run once", "sent", 2],
+    "killed_home": ["was not sent", "sent", 1],
     "new_leader": ["sent", 1],
     "new_leader_with_timeout": ["is not confirmed, and may still run once", 1],
     "after_a_channel_error": ["sent", True],

@@ -49,6 +49,12 @@ def silent_broker(cluster):
     return [send(app), send(app), len(cluster.published)]
 
 
+def killed_home(cluster):
+    """A send to a classic queue whose node was killed, one to another queue, and how many have arrived."""
+    app, cluster.homeless = shop(), {"math"}
+    return [send(app, queue="math"), send(app), len(cluster.published)]
+
+
 def new_leader(cluster, **options):
     """A send while the cluster replaces a lost host, and how many messages the broker has got."""
     app, cluster.election = shop(), 12

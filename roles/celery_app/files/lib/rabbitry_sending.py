@@ -20,7 +20,7 @@ from kombu.utils.functional import lazy
 
 # Seconds for which a sender waits for RabbitMQ in an alarm, and between two attempts of a worker or beat.
 TIMEOUT, PAUSE = 5.0, 1.0
-# Seconds for a confirm without an alarm: a cluster takes up to ten to give a silent node up.
+# Seconds for an answer without an alarm: a cluster takes up to ten to give a silent node up.
 SILENCE = 20.0
 ALARM = "RabbitMQ blocks senders because of a memory or disk alarm"
 # By these words Redis says that its memory or its disk is full, or that it is no longer the master.
@@ -147,8 +147,9 @@ class Limited(pyamqp.Channel):
                 if not is_timeout(error):
                     raise
                 waited += own or TIMEOUT
-                # Other requests, such as to purge a long queue, may take their time.
-                is_late = self.is_blocked or (is_confirm and waited >= (own or SILENCE))
+                # Other requests than those of a send, such as to purge a long queue, may take their time.
+                is_of_send = is_confirm or method == spec.Queue.DeclareOk
+                is_late = self.is_blocked or (is_of_send and waited >= (own or SILENCE))
                 if is_late and (own or self.limit):
                     raise self.given_up(waited, is_written=is_confirm) from None
 
