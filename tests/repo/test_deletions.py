@@ -67,7 +67,7 @@ EXCEPTIONS = {
         releases/side_by_side.py _delete move_away
         virtualenv/build.py fill
         virtualenv/pythons.py download
-        virtualenv/rebuild.py _rebuild
+        virtualenv/rebuild.py rebuild
         rabbitry/dev/packages.py _add _built
     """,
     "it is Rabbitry's own record, log, lock, cache or temporary file on a host": """

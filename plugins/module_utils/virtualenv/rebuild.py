@@ -38,36 +38,15 @@ def rebuild(
     If that fails, the environment stays as it is. That is a DeploymentError for the environment of `recipe`,
     and only a note for another one, which must not hinder its own replacement.
     """
-    try:
-        return _rebuild(environments, digest, differences, recipe, program, ledger)
-    except DeploymentError as error:
-        if digest == recipe.digest:
-            raise
-        changes = manifest.sentence(environments.path(digest), differences)
-        return {
-            "message": f"{changes}, and that environment cannot be built again: {error}",
-            "hint": "./inv deploy",
-            "kind": "needs_deploy",
-        }
-
-
-def _rebuild(
-    environments: VersionedDirectory,
-    digest: str,
-    differences: list[Difference],
-    recipe: Recipe,
-    program: uv.Uv,
-    ledger: Ledger,
-) -> dict[str, str]:
     path, recorded = environments.path(digest), Manifest.read(environments.records(digest))
-    # An edit of a file that is linked to uv's cache has changed the cache too.
     changed = {difference.name for difference in differences if difference.how == manifest.CHANGED}
-    if shared := contents.owners(path, {name for name in changed if (path / name).lstat().st_nlink > 1}):
-        program.run("cache", "clean", "--quiet", *shared)
     # The path is in the scripts. With the same length it can be replaced there.
     new = path.with_name(f".{digest[1:]}")
     trees.delete(new)
     try:
+        # An edit of a file that is linked to uv's cache has changed the cache too.
+        if shared := contents.owners(path, {name for name in changed if (path / name).lstat().st_nlink > 1}):
+            program.run("cache", "clean", "--quiet", *shared)
         build.fill(new, _same_versions(environments, digest, recipe), program)
         for script in (new / "bin").iterdir():
             if not script.is_symlink() and script.is_file() and bytes(new) in (text := script.read_bytes()):
@@ -88,9 +67,13 @@ def _rebuild(
         repair.outdate_services(environments, digest, ledger)
         old = environments.move_away(digest)
         new.rename(path)
-    except BaseException:
+    except BaseException as error:
         trees.delete(new)
-        raise
+        if digest == recipe.digest or not isinstance(error, DeploymentError):
+            raise
+        changes = manifest.sentence(path, differences)
+        message = f"{changes}, and that environment cannot be built again: {error}"
+        return {"message": message, "hint": "./inv deploy", "kind": "needs_deploy"}
     rebuilt.save(repair.make_records(environments, digest, ledger))
     repair.outdate_services(environments, digest, ledger)
     environments.remove(old, ledger)
