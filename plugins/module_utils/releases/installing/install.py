@@ -158,10 +158,10 @@ def _is_first_own(module: str, in_use: Note | None) -> bool:
     return module != SAMPLE_MODULE and (not in_use or SAMPLE_MODULE in (in_use.tried or [[]])[-1])
 
 
-def _stop_beat_of_sample(releases: VersionedDirectory, module: str, ledger: Ledger) -> None:
-    """Stop the sample's beat before a `module` of the user's replaces it: no worker would take its tasks."""
-    old = repair.in_use(releases)
-    if old and (note := releases.note(old)) and _is_first_own(module, note):
+def _stop_former_beat(releases: VersionedDirectory, module: str, tasks: set[str], ledger: Ledger) -> None:
+    """Stop the beat of an application with another `module` and none of the `tasks`: no worker runs those."""
+    note = releases.facts(old) if (old := repair.in_use(releases)) else Note()
+    if note.tried and module not in note.tried[-1] and tasks.isdisjoint((note.report or {}).get("tasks", ())):
         link, entries = f"{releases.home}/current", supervisor.recorded(root=ledger.root).values()
         for entry in (
             one for one in entries if one["name"].startswith("stack-beat") and link in one["watch"]
@@ -333,7 +333,7 @@ def _install(params: ReleaseArguments, check: bool, intact: Sequence[str]) -> di
                 else:
                     run_all(pending, place)
             if params["switch"]:
-                _stop_beat_of_sample(releases, params["module"], ledger)
+                _stop_former_beat(releases, params["module"], {*result["report"].get("tasks", ())}, ledger)
                 switch_links(home, target_links, ledger)
     if surplus or (is_due and params["switch"]):
         result["remarks"] = removal(ledger.owner, history.prune(home, params["keep"], ledger))

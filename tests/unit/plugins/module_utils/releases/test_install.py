@@ -303,9 +303,18 @@ def test_deadlines_follow_the_measured_import(home: Home, monkeypatch) -> None:
     assert found == [120, 300, 600]
 
 
-@pytest.mark.parametrize(("first", "stopped"), [("sample", ["stack-beat"]), ("mine", [])])
-def test_only_the_samples_beat_stops_before_another_application_comes(home, monkeypatch, first, stopped):
-    names = []
+@pytest.mark.parametrize(
+    ("first", "task", "stopped"),
+    [
+        ("sample", "sample.tick", ["stack-beat"]),
+        ("jobs", "jobs.collect", ["stack-beat"]),
+        ("renamed", "shop.sell", []),
+        ("shop", "shop.removed", []),
+    ],
+)
+def test_beat_stops_early_only_before_another_application_comes(home, monkeypatch, first, task, stopped):
+    names, tasks = [], iter([task, "shop.sell", "shop.sell"])
+    monkeypatch.setattr(install, "import_check", lambda *_: Imported(report={"tasks": {next(tasks): {}}}))
     control = SimpleNamespace(stop=lambda services: names.extend(one.name for one in services))
     monkeypatch.setattr(install.supervisor, "control", lambda _: control)
     home.converge(module=first)
