@@ -30,6 +30,7 @@ FAULTS = {
     ),
     "waiting_sends": ("lost", "sent"),
     "sentinel_port": ([6379, 6379], [6380, 6379]),
+    "missing_user": ([None, None, None, None, "own"], [*["rabbitry-shop"] * 3, None, "own"]),
     "result_retries": (["lost", "lost", "lost"], ["stored", "stored", "lost"]),
     "renewed_holds": ([], [15, "ZADD", "unacked_index", "XX", ["held"]]),
     "delivery_limit": ([30, []], [20, []]),

@@ -1,5 +1,6 @@
 """The scenes of scenes.py in which Redis is away, or holds a worker's messages."""
 
+import asyncio
 import json
 import os
 import threading
@@ -7,6 +8,7 @@ from types import SimpleNamespace
 
 import celery
 import redis
+import redis.asyncio
 from workers import shop, worker
 
 
@@ -93,3 +95,21 @@ def renewed_holds(cluster):
     rabbitry_redis.renew(consumer)
     (_, interval), (command, key, option, _time, *tags) = server.done[0], server.done[-1]
     return [interval, command, key, option if isinstance(option, str) else option.decode(), tags]
+
+
+def missing_user(cluster):
+    """The users of clients with the application's password, with another one, and with their own user."""
+
+    async def connect(self):
+        return self.username
+
+    os.environ["CELERY_RESULT_BACKEND"] = "redis://rabbitry-shop:a%2Fb@r1/1"
+    redis.Connection.connect, redis.asyncio.Connection.connect = lambda self: self.username, connect
+    assert shop().loader
+    return [
+        redis.Connection(password="a/b").connect(),
+        redis.SSLConnection(password="a/b").connect(),
+        asyncio.run(redis.asyncio.Connection(password="a/b").connect()),
+        redis.Connection(password="other").connect(),
+        redis.Connection(username="own", password="a/b").connect(),
+    ]

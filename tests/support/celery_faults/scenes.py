@@ -27,7 +27,7 @@ from amqp.exceptions import MessageNacked, ResourceLocked
 from broker import Cluster, Endless
 from celery.utils.imports import symbol_by_name
 from kombu.transport import pyamqp
-from redis_scenes import renewed_holds, result_retries, spawned_child  # noqa: F401 - they are scenes
+from redis_scenes import missing_user, renewed_holds, result_retries, spawned_child  # noqa: F401 - they are scenes
 from workers import Reminders, shop, start, worker
 
 LOG = []

@@ -26,6 +26,7 @@ ONE_HOST = {
 OF_A_WORKER = sorted(
     {*FAULTS}
     - {"exact_bindings", "shared_lock", "missing_queues", "retry_headers", "renewed_holds", "running_tasks"}
+    - {"missing_user"}
 )
 # {patch: a statement that takes away what the patch relies on}
 MOVED = {

@@ -12,7 +12,7 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import lru_cache
-from importlib import import_module
+from importlib import import_module, util
 from operator import attrgetter
 from types import SimpleNamespace
 from typing import Any
@@ -102,6 +102,7 @@ def patch_client(is_amqp: bool = False) -> None:
     wanted = [refused_commands, confirm_timeout] if is_amqp or has_amqp() else []
     results = os.environ.get("CELERY_RESULT_BACKEND") or os.environ.get("RABBITRY_RESULT_BACKEND", "")
     wanted += [sentinel_port] if results.startswith("sentinel://") else []
+    wanted += [missing_user] if "://rabbitry" in results and util.find_spec("redis") else []
     wanted += [missing_queues, short_countdowns] if has_quorum_queues() else []
     for one in wanted:
         if one.name not in applied:
@@ -208,6 +209,12 @@ def sentinel_port() -> None:
     The master has a port with TLS and one without while a stack changes over, and sentinels name only one.
     """
     import_module("rabbitry_redis").use_port_for_clients()
+
+
+@patch("redis", "redis:Connection.connect", "redis.asyncio:Connection.connect", since=(4, 2))
+def missing_user() -> None:
+    """Add the application's Redis user for a client that takes only the password, as celery_once does."""
+    import_module("rabbitry_redis").add_missing_user()
 
 
 @patch(

@@ -5,14 +5,16 @@ from __future__ import annotations
 import json
 import logging
 import math
+import os
 import sys
 import time
 from collections.abc import Callable
-from functools import partial
+from functools import partial, partialmethod
 from pathlib import Path
 from random import SystemRandom
 from threading import Thread
 from typing import Any
+from urllib.parse import unquote, urlsplit
 
 from celery.backends import redis as backends
 from celery.backends.redis import RedisBackend, redis
@@ -165,3 +167,16 @@ def use_port_for_clients() -> None:
         )
 
     Sentinel.discover_master = discover_master
+
+
+def add_missing_user() -> None:
+    """Give the user in the stack's URL to each connection that has this user's password, and no user."""
+    login = urlsplit(os.environ.get("CELERY_RESULT_BACKEND") or os.environ["RABBITRY_RESULT_BACKEND"])
+
+    def connect(self: Any, usual: Callable[..., Any], *args: Any, **options: Any) -> Any:
+        if not self.username and self.password == unquote(login.password or ""):
+            self.username = login.username
+        return usual(self, *args, **options)
+
+    for kind in (redis.Connection, redis.asyncio.Connection):
+        kind.connect = partialmethod(connect, kind.connect)
