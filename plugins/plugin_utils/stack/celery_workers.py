@@ -79,7 +79,8 @@ def celery_worker_services(
             "environment": {
                 "RABBITRY_READY_FILE": f"{run}/{service}/ready",
                 **keys,
-                **_extra_queues_variable(worker),
+                # The queues that it consumes beside those on its command line.
+                **({"RABBITRY_ALSO": ",".join(map(quote, worker["also"]))} if worker.get("also") else {}),
             },
             "stop_timeout": max(worker.get("time_limit") or longest_task, least_wait) + STOPPING,
             "open_files": None,
@@ -93,13 +94,6 @@ def celery_worker_services(
         for worker in workers
         for service in ["-".join(part for part in ("stack-worker", app, worker["name"]) if part)]
     ]
-
-
-def _extra_queues_variable(worker: Worker) -> dict[str, str]:
-    """Return the environment variable RABBITRY_ALSO with the queues that a worker consumes beside those on
-    its command line; {} if there are none.
-    """
-    return {"RABBITRY_ALSO": ",".join(map(quote, worker["also"]))} if worker.get("also") else {}
 
 
 def memory_limit(entry: Worker | Program) -> int | None:
@@ -229,12 +223,14 @@ def without_heartbeat(worker: Worker) -> bool:
 def command_line(command: Sequence[str], worker: Worker, time_limit: int) -> list[str]:
     """Return the role's `command` with a worker's own words in place of those such as `$QUEUES`."""
     without_gossip = ["--without-gossip"] if worker.get("gossip") is False else []
+    # A pool such as `threads` ignores this limit, but a deployment reads it there and ends its wait by it.
+    limits = options(worker, time_limit) | {"--time-limit": worker.get("time_limit") or time_limit}
     own: dict[str, Sequence[str]] = {
         "$NODE": [f"{worker['name']}@%h"],
         "$QUEUES": [",".join(worker["queues"])],
         "$POOL": ["-P", worker["pool"]] if worker.get("pool") else [],
         "$LOG_LEVEL": [str(worker.get("log_level") or WORKER["log_level"].default).upper()],
-        "$LIMITS": [f"{option}={value}" for option, value in options(worker, time_limit).items() if value],
+        "$LIMITS": [f"{option}={value}" for option, value in limits.items() if value],
         "$WITHOUT": QUIET if worker.get("quiet") else without_gossip,
         "$ARGUMENTS": _arguments(worker),
     }

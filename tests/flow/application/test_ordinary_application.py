@@ -158,7 +158,7 @@ def test_a_task_that_is_killed_is_named_with_an_exit_code(shop: Checkout) -> Non
     path = f"{CLONE}/inventory/group_vars/local.yml"
     shop.host.write(path, shop.host.read(path) + "stack_longest_task: 5\n")
     # A task that ignores its limits, on a worker whose stop timeout is short.
-    short = CODE.replace("time_limit=3600", "time_limit=5") + 'app.conf.worker_pool = "threads"\n'
+    short = CODE.replace("time_limit=3600", "") + 'app.conf.worker_pool = "threads"\n'
     edit(shop, code=short)
     shop.inv("up", seconds=LONG)
     begin(shop, "endless", "killed")

@@ -53,9 +53,12 @@ def test_pools_whose_tasks_hold_up_heartbeats_run_without_them(pool: str) -> Non
 
 @pytest.mark.parametrize("pool", ["prefork", "threads"])
 def test_other_pools_keep_heartbeats(pool: str) -> None:
-    words = command(pool=pool)
-    assert "broker_heartbeat=0" not in words
-    assert any(word.startswith("--time-limit") for word in words) == (pool == "prefork")
+    assert "broker_heartbeat=0" not in command(pool=pool)
+
+
+@pytest.mark.parametrize("pool", ["prefork", "threads", "solo", "eventlet", "gevent"])
+def test_a_deployment_finds_the_stacks_time_limit_in_the_command_of_each_pool(pool: str) -> None:
+    assert "--time-limit=300" in command(pool=pool)
 
 
 def test_a_solo_worker_fetches_for_the_one_task_that_it_runs() -> None:
