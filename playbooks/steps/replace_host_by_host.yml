@@ -1,4 +1,23 @@
 # Replaces an application's programs host by host if its workers run. If a host fails, the run ends, and the next run continues there.
+- name: Flower
+  hosts: "{{ 'rabbitry_without_events:&rabbitry_stale:&rabbitry_in_turn' | rabbitry.stack.known_groups(groups) }}"
+  gather_facts: false
+  become: true
+  any_errors_fatal: true
+  tasks:
+    - name: Restart each Flower that must no longer switch task events on
+      ansible.builtin.include_role:
+        name: rabbitry.stack.flower
+        tasks_from: end_events
+      loop: "{{ wiring_released_apps }}"
+      loop_control: &loop
+        loop_var: rabbitry_each_app
+        label: "{{ rabbitry_each_app.label }}"
+      vars:
+        service_wait: false
+        wiring_app: "{{ rabbitry_each_app }}"
+      when: not wiring_app_roles.flower.task_events
+
 - name: Replace the workers
   ansible.builtin.import_playbook: replace_workers.yml
   vars: {rabbitry_by: up, rabbitry_among: "&rabbitry_stale:&rabbitry_in_turn"}
@@ -19,9 +38,7 @@
         name: rabbitry.stack.celery_app
         tasks_from: replace_programs
       loop: "{{ wiring_released_apps }}"
-      loop_control: &loop
-        loop_var: rabbitry_each_app
-        label: "{{ rabbitry_each_app.label }}"
+      loop_control: *loop
       vars:
         wiring_app: "{{ rabbitry_each_app }}"
         celery_app_replace_programs_arguments: {by: up, part: workers, is_last: false}

@@ -63,6 +63,8 @@ def work_groups(host: Host, plan: Plan, groups: Collection[str], watch: bool) ->
         **{f"rabbitry_{role}": True for role in roles},
         # Its programs are replaced after those of another host.
         "rabbitry_in_turn": host["in_turn"],
+        "rabbitry_without_events": "flower" in roles
+        and not all(of_app["flower"]["task_events"] for of_app in plan["by_app"].values()),
         # A broker of a running cluster.
         "rabbitry_member": host["member"],
         # A broker that may be drained or down, or gets another release.

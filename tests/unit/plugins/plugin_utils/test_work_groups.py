@@ -8,9 +8,10 @@ from ansible_collections.rabbitry.stack.plugins.plugin_utils.work_groups import 
     work_groups,
 )
 
-from tests.unit.shared.preflight.host_work import APP, BUSY, HOST, PLAN
+from tests.unit.shared.preflight.host_work import APP, BUSY, HOST, OF_APP, PLAN
 
 WITH_PACKAGES = {"apps": [APP | {"packages": ["libpq5"]}]}
+WITHOUT_EVENTS = {"by_app": {"app": OF_APP, "shop": OF_APP | {"flower": {"task_events": False}}}}
 
 
 @pytest.mark.parametrize(
@@ -23,6 +24,9 @@ WITH_PACKAGES = {"apps": [APP | {"packages": ["libpq5"]}]}
         ({"roles": ["celery_app", "redis"]}, {}, "stale starting celery_app redis packages python"),
         ({"roles": ["celery_app", "redis"]}, WITH_PACKAGES, "stale starting celery_app redis packages"),
         ({"roles": ["rabbitmq"], "hop": "3.13 -> 4.0"}, {}, "stale starting rabbitmq unsteady packages"),
+        ({"roles": ["flower"]}, {}, "stale starting flower"),
+        ({"roles": ["flower"]}, WITHOUT_EVENTS, "stale starting flower without_events"),
+        ({"roles": ["celery_worker"]}, WITHOUT_EVENTS, "stale starting celery_worker"),
         ({"member": True}, {}, "stale starting member"),
         (
             {"departed": ["flower"]},
