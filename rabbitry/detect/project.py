@@ -56,6 +56,11 @@ REDIS_AT_BROKER = re.compile(
 NAMES_BACKEND = re.compile(
     rb"(?im)^[^#\n]*(result[_.-]?backend|celery\w*backend|\bbackend *=|\bstack_(settings|django)\b|\bchord\b)"
 )
+# A file with both reads a task's result, often outside the worker: in a view, a script or a test.
+USES_CELERY = re.compile(rb"(?i)celery|\.(delay|apply_async|send_task)\(")
+READS_RESULT = re.compile(
+    rb"(Async|Group)Result|\.(ready|successful|failed)\(\)|\.(get|wait)\(\s*(\d*\)|timeout=|propagate=)"
+)
 
 
 @dataclass
@@ -311,8 +316,7 @@ def _add_broker_and_results(
         project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)
     # An application that a package creates may get its backend there.
     elif layout.guessed and not (uses and (uses.has_backend or uses.error)):
-        texts = [
-            *map(str.encode, (*witnesses.stated, *witnesses.before)),
-            *map(files.text, loaded if uses else files.python()),
-        ]
-        project.stores_no_results = not any(map(NAMES_BACKEND.search, texts))
+        variables = map(str.encode, (*witnesses.stated, *witnesses.before))
+        texts = [*variables, *map(files.text, loaded if uses else files.python())]
+        reads = map(READS_RESULT.search, filter(USES_CELERY.search, map(files.text, files.python())))
+        project.stores_no_results = not (any(map(NAMES_BACKEND.search, texts)) or any(reads))

@@ -144,18 +144,15 @@ def trial_run(
         permissions.correct(releases, earlier, ids, ledger)
     if note is None:
         repair.outdate_services(releases, digest, ledger)
-    if ids and note is None and _is_first_own(params["module"], releases.note(old) if old else None):
+    in_use = releases.note(old) if old else None
+    follows_own_code = in_use and SAMPLE_MODULE not in (in_use.tried or [[]])[-1]
+    if ids and note is None and params["module"] != SAMPLE_MODULE and not follows_own_code:
         # No import shows what a task will write, and a task may hide its PermissionError.
         message = (
             "the deployed code is read-only: list the folders that tasks write to in `stack_app_writable`"
         )
         build.notes.append({"message": message, "hint": ""})
     return replace(imported, notes=[*imported.notes, *build.notes]), is_built
-
-
-def _is_first_own(module: str, in_use: Note | None) -> bool:
-    """Whether `module` is the user's own, and follows no release or the sample's, whose note is `in_use`."""
-    return module != SAMPLE_MODULE and (not in_use or SAMPLE_MODULE in (in_use.tried or [[]])[-1])
 
 
 def _stop_former_beat(releases: VersionedDirectory, module: str, tasks: set[str], ledger: Ledger) -> None:

@@ -106,6 +106,10 @@ def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url
         ({"conf.py": "from stack_settings import *\n"}, None),
         ({".env.example": "CELERY_RESULT_BACKEND=\n"}, None),
         ({"flows.py": "from celery import chord\n"}, None),
+        ({"test_add.py": "assert add.delay(2, 3).get(timeout=60) == 5\n"}, None),
+        ({"views.py": "from celery.result import AsyncResult\n"}, None),
+        ({"views.py": "job = add.delay(2, 3)\nprint(job.ready())\n"}, None),
+        ({"models.py": "order = Order.objects.get()\n"}, "settings"),
     ],
 )
 def test_a_project_without_a_sign_of_a_result_backend_stores_no_results(tmp_path, more, results):
