@@ -60,6 +60,7 @@ NAMES_BACKEND = re.compile(
 USES_CELERY = re.compile(rb"(?i)celery|\.(delay|apply_async|send_task)\(")
 READS_RESULT = re.compile(
     rb"(Async|Group)Result|\.(ready|successful|failed)\(\)|\.(get|wait)\(\s*(\d*\)|timeout=|propagate=)"
+    rb"|\.result\b(?!\()|\.update_state\("
 )
 
 

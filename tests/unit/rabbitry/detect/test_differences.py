@@ -109,6 +109,9 @@ def test_a_backend_that_the_deployment_has_replaced_stays_replaced(tmp_path, url
         ({"test_add.py": "assert add.delay(2, 3).get(timeout=60) == 5\n"}, None),
         ({"views.py": "from celery.result import AsyncResult\n"}, None),
         ({"views.py": "job = add.delay(2, 3)\nprint(job.ready())\n"}, None),
+        ({"views.py": "job = add.delay(2, 3)\nprint(job.result)\n"}, None),
+        ({"long.py": "import celery\ncelery.current_task.update_state(state='HALF')\n"}, None),
+        ({"threads.py": "import celery\nprint(future.result())\n"}, "settings"),
         ({"models.py": "order = Order.objects.get()\n"}, "settings"),
     ],
 )
