@@ -52,9 +52,11 @@ from rabbitry.errors import Fault
 REDIS_AT_BROKER = re.compile(
     rb"""[(\[]["']\w*(REDIS\w*BROKER|BROKER\w*REDIS)|(?i:redis\w*\.from_url\(\s*[\w.\["'(]*broker)"""
 )
-# Code that may give Celery a result backend.
+# Code, or a file of settings that only a server may load, can give Celery a result backend.
+SETTINGS_FILE = re.compile(r".+\.(ya?ml|toml|ini|cfg|conf)|(config|settings).*\.json")
 NAMES_BACKEND = re.compile(
-    rb"(?im)^[^#\n]*(result[_.-]?backend|celery\w*backend|\bbackend *=|\bstack_(settings|django)\b|\bchord\b)"
+    rb"(?im)^[^#\n]*(result[_.-]?backend|celery\w*backend"
+    rb"|(?<![\w-])backend *=|\bstack_(settings|django)\b|\bchord\b)"
 )
 # A file with both reads a task's result, often outside the worker: in a view, a script or a test.
 USES_CELERY = re.compile(rb"(?i)celery|\.(delay|apply_async|send_task)\(")
@@ -317,7 +319,8 @@ def _add_broker_and_results(
         project.others["stack_app_results"] = Stated("redis", backend.file, backend.line)
     # An application that a package creates may get its backend there.
     elif layout.guessed and not (uses and (uses.has_backend or uses.error)):
+        settings = [files.text(name) for name in files.names if SETTINGS_FILE.fullmatch(name.name)]
         variables = map(str.encode, (*witnesses.stated, *witnesses.before))
-        texts = [*variables, *map(files.text, loaded if uses else files.python())]
+        texts = [*settings, *variables, *map(files.text, loaded if uses else files.python())]
         reads = map(READS_RESULT.search, filter(USES_CELERY.search, map(files.text, files.python())))
         project.stores_no_results = not (any(map(NAMES_BACKEND.search, texts)) or any(reads))

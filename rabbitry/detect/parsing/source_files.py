@@ -83,9 +83,8 @@ class SourceFiles:
     def after(self, saved: Iterable[PurePosixPath]) -> SourceFiles:
         """The files after some were saved, made or deleted; no other Python file is read or parsed again."""
         changed = set(saved)
-        there = {
-            name for name in changed if IGNORED.isdisjoint(name.parts[:-1]) and (self.root / name).is_file()
-        }
+        wanted = (name for name in changed if IGNORED.isdisjoint(name.parts[:-1]))
+        there = {name for name in wanted if (self.root / name).is_file()}
         return SourceFiles(
             self.root,
             self.names - changed | there,
@@ -98,9 +97,7 @@ class SourceFiles:
         return name in self.names or os.path.isfile(self.root / name)  # noqa: PTH113 - never raises
 
     def text(self, name: PurePosixPath) -> bytes:
-        """The bytes of the file `name`; b"" if it is missing or cannot be read, which `unreadable`
-        records.
-        """
+        """The bytes of a file; none if it is missing, or if it cannot be read, which `unreadable` records."""
         if name in self._code:
             return self._code[name]
         path = self.root / name
