@@ -80,6 +80,7 @@ def test_fix_permissions_restores_an_owner(host: Host, shell: Shell) -> None:
 def test_the_manuals_plugin_and_settings_reach_the_servers(host: Host, shell: Shell) -> None:
     lines = example("docs/reference/broker-objects.md", "Plugins and server settings")
     host.write(f"{CLONE}/inventory/group_vars/local.yml", lines)
+    host.run(f"chown dev: {CLONE}/inventory/group_vars/local.yml")
     shell.type("./inv up && ./inv smoke")
     assert "rabbitmq_consistent_hash_exchange" in host.run("rabbitmq-plugins -s list -E -m").out
     assert "67108864" in host.run("rabbitmqctl eval 'application:get_env(rabbit, max_message_size).'").out
