@@ -91,6 +91,9 @@ class Deployed(Project):
             # As a sender with the stack's loader does.
             self.headers = lambda: {"rabbitry_sent": time.time()}
 
+    def whole_redis(self):
+        return Redis(password=(CLONE / ".state/local/secrets/redis").read_text().strip())
+
     def save_code(self):
         run("systemctl", "restart", f"stack-worker*{self.folder.name}*")
 

@@ -93,9 +93,12 @@ class Project:
     def restart_beat(self):
         self.save_code()
 
+    def whole_redis(self):
+        return Redis.from_url(self.app.conf.broker_url)
+
     def block_senders(self, *, blocks=True):
         if self.broker == "redis":
-            Redis.from_url(self.app.conf.broker_url).config_set("min-replicas-to-write", int(blocks))
+            self.whole_redis().config_set("min-replicas-to-write", int(blocks))
         else:
             limit = "9000GB" if blocks else "50MB"
             subprocess.run(["sudo", "rabbitmqctl", "-q", "set_disk_free_limit", limit], check=True)
