@@ -62,7 +62,8 @@ def checkout() -> Iterator[Checkout]:
 
 
 def now(checkout: Checkout) -> Snapshot:
-    return Snapshot.of(checkout.host, CLONE, ORIGIN)
+    # A running broker rewrites the files of its database every three minutes.
+    return Snapshot.of(checkout.host, CLONE, ORIGIN, "/var/lib/rabbitmq/mnesia/*")
 
 
 def up(checkout: Checkout, *options: str, check: bool = True, **changes: str) -> Result:
