@@ -216,7 +216,8 @@ def in_table(seconds, **more):
 
 @situation(settings=in_table(40), time_zone="UTC", before_look=10)
 def beat_restarts_more_often_than_an_interval(project):
-    for _ in range(6):
+    # The finding needs two records of beat that are 100 seconds apart, and a slow start may write none.
+    for _ in range(8):
         project.restart_beat()
         project.pause(22)
     project.restart_beat()
