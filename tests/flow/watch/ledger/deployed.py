@@ -91,7 +91,7 @@ class Deployed(Project):
             # As a sender with the stack's loader does.
             self.headers = lambda: {"rabbitry_sent": time.time()}
 
-    def whole_redis(self):
+    def redis_as_admin(self):
         return Redis(password=(CLONE / ".state/local/secrets/redis").read_text().strip())
 
     def save_code(self):

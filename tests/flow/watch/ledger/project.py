@@ -93,12 +93,12 @@ class Project:
     def restart_beat(self):
         self.save_code()
 
-    def whole_redis(self):
+    def redis_as_admin(self):
         return Redis.from_url(self.app.conf.broker_url)
 
     def block_senders(self, *, blocks=True):
         if self.broker == "redis":
-            self.whole_redis().config_set("min-replicas-to-write", int(blocks))
+            self.redis_as_admin().config_set("min-replicas-to-write", int(blocks))
         else:
             limit = "9000GB" if blocks else "50MB"
             subprocess.run(["sudo", "rabbitmqctl", "-q", "set_disk_free_limit", limit], check=True)
